@@ -16,6 +16,7 @@ from warren.components.settings.keywords.validation import (
 from warren.components.settings.models.arguments import ExternalBrokerArguments
 from warren.components.settings.models.external import External
 from warren.components.settings.validation.model import Finding, Model
+from warren.components.shared.argument_names import Wording, use_wording
 
 if TYPE_CHECKING:
     from warren.components.types import ExternalBrokerKeywords
@@ -62,11 +63,11 @@ class ExternalBroker:
             **{key: one for key, one in given if key != "vhost"},
             client_certificate=self.client_certificate is not None,
         )
-        return settings, [*findings] or self._validate_login(settings)
+        with use_wording(Wording("ExternalBroker")):
+            return settings, [*findings] or [*self._validate_login(settings)]
 
     def _validate_login(self, settings: External) -> Iterator[Finding]:
-        for key, text in settings.find_errors():
-            yield key, text.replace("client_certificate: true", "pass client_certificate")
+        yield from settings.find_errors()
         if settings.user is not None and self.password in (None, ""):
             yield (
                 "password",

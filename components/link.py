@@ -46,7 +46,6 @@ if TYPE_CHECKING:
 
 
 _KEY_NAMES = {
-    "write to: primary": "pass the Failover as the target",
     "topology.users.": "the VirtualHost's users.",
     "dr.exclude": "the Failover's exclude",
     "dr.replicate": "the replication",

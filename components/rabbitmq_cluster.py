@@ -50,6 +50,7 @@ from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.model import Finding, Model
+from warren.components.shared.argument_names import use_wording
 from warren.components.shared.client_settings import ClientOutputs
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import resolve_mapping
@@ -185,7 +186,8 @@ class RabbitMQCluster(RegionComponent):
                 RegionParts(region, stack, cloud, peers, additions), identity.outputs
             )
         get_declarations().add_settings(own)
-        self._warn_of_settings(own, hosting)
+        with use_wording(describe_arguments(region).wording):
+            self._warn_of_settings(own, hosting)
         if member:
             member.complete(self)
         self._stack = stack
@@ -221,10 +223,7 @@ class RabbitMQCluster(RegionComponent):
                 "queues: None in backup"
             )
         for text in texts:
-            if not text.startswith("backup.exchanges"):
-                pulumi.log.warn(
-                    text.removeprefix(f"regions.{self.region}.").removeprefix("broker."), self
-                )
+            pulumi.log.warn(text, self)
 
     def _create_own_stack(
         self,

@@ -36,6 +36,7 @@ from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rules.warnings import find_idle_producers, list_topology_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.shared.argument_names import use_wording
 from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.sdk_internals import list_children
 from warren.components.shared.stack_outputs import parse_client_outputs
@@ -162,8 +163,9 @@ class VirtualHost(pulumi.ComponentResource):
         get_claims().additions += self.parts
         others = (one for one, dr in zip(clusters, failovers, strict=True) if dr is None)
         warn_of_omitted_regions([refer_to(cluster).facts for cluster in others], self)
-        for text in list_topology_warnings(self.topology):
-            pulumi.log.warn(text.removeprefix(f"topology.vhosts.{self.vhost}."), self)
+        with use_wording(parser.wording):
+            for text in list_topology_warnings(self.topology):
+                pulumi.log.warn(text, self)
         self.name = pulumi.Output.from_input(self.vhost)
         credentials = {
             key: {user: self.credentials(user, cluster) for user in self.topology.users}
@@ -204,7 +206,10 @@ class VirtualHost(pulumi.ComponentResource):
         del places[_CONVERSION]  # its rule needs the roles, which the clusters' facts stand for
         places |= {key: ("topology", key) for key in ("users", "password_generations")}
         others = {"topology": {"vhosts": {root[-1]: {}}, "users": {}}}
-        return StackArguments("VirtualHost", name, VirtualHostArguments, places, others, root)
+        names = {f"topology.vhosts.{root[-1]}.": "", "topology.": "", "broker.": "the cluster's "}
+        return StackArguments(
+            "VirtualHost", name, VirtualHostArguments, places, others, root, names=names
+        )
 
     def _parse(
         self, parser: StackArguments, arguments: Mapping[str, Any]

@@ -40,7 +40,6 @@ from warren.components.settings.keywords.as_stack_file import (
 )
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
-from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.peer_record import PeerRecord
 from warren.components.settings.rules.dns_names import (
@@ -50,6 +49,7 @@ from warren.components.settings.rules.dns_names import (
 from warren.components.settings.rules.private_names import list_private_name_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import list_uncovered_ranges
+from warren.components.shared.argument_names import use_wording
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import apply_inputs
 from warren.components.shared.providers import find_provider_in_options
@@ -57,12 +57,6 @@ from warren.components.state.claims import get_declarations
 
 ProviderLookup = Callable[[pulumi.InvokeOutputOptions], pulumi.Output[Any]]
 """Asks the provider of these options for the value of an argument."""
-
-_KEY_NAMES = {
-    **{f"write naming.cloud: {one.key}": f"use {one.key}.Dns" for one in registry.list_clouds()},
-    "naming.": "",
-}
-"""What messages say in place of the stack file's keys."""
 
 
 class DnsBase(pulumi.ComponentResource):
@@ -119,7 +113,7 @@ class DnsBase(pulumi.ComponentResource):
         }
         places: dict[str, Loc] = {key: ("naming", key) for key in self.ARGUMENTS.model_fields}
         parser = StackArguments(
-            component, name, self.ARGUMENTS, places, others, ("naming",), names=_KEY_NAMES
+            component, name, self.ARGUMENTS, places, others, ("naming",), names={"naming.": ""}
         )
         settings = parser.parse({**arguments, **looked_up})
         check_sample_values(component, name, arguments)
@@ -157,9 +151,10 @@ class DnsBase(pulumi.ComponentResource):
         zone = build_naming(name, naming, args, pulumi.ResourceOptions(parent=self))
         if len(regions) > 1:
             self._admit_checks(health_checker_ranges(naming), clusters, peers)
-        self._warn_of_name_servers(settings, clusters, parser)
-        for text in list_private_name_warnings(settings):
-            pulumi.log.warn(parser.rename_keys(text), self)
+        with use_wording(parser.wording):
+            self._warn_of_name_servers(settings, clusters)
+            for text in list_private_name_warnings(settings):
+                pulumi.log.warn(text, self)
         self.name, self.name_servers = pulumi.Output.from_input(zone.global_name), zone.name_servers
         self.register_outputs(
             {"name": self.name, "name_servers": self.name_servers, ANSWERS: kept.answers}
@@ -193,7 +188,7 @@ class DnsBase(pulumi.ComponentResource):
             )
 
     def _warn_of_name_servers(
-        self, settings: Settings, clusters: Sequence[RabbitMQCluster], parser: StackArguments
+        self, settings: Settings, clusters: Sequence[RabbitMQCluster]
     ) -> None:
         """Warns of name servers that a cloud's cluster may not serve. With `kubernetes=`, more is refused."""
         clouds = {
@@ -203,7 +198,7 @@ class DnsBase(pulumi.ComponentResource):
         settings = settings.model_copy(update={"regions": clouds})
         obstacles = (text for _, text in validate_name_server_load_balancers(settings))
         for text in (*obstacles, *list_name_server_warnings(settings)):
-            pulumi.log.warn(parser.rename_keys(text.removeprefix("naming.cloud: ")), self)
+            pulumi.log.warn(text, self)
 
 
 def _validate_server_labels(context: Context, regions: Iterable[str]) -> Iterator[Finding]:

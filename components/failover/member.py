@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -23,6 +23,7 @@ from warren.components.settings.rules.automatic import list_automatic_failover_w
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.rules.tested_series import list_series_warnings
+from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.inputs import as_input_list
 from warren.components.shared.stack_outputs import RegionOutputs
 from warren.components.state.claims import get_claims
@@ -123,8 +124,9 @@ class Member:
             # The cluster's own CA is its child, so the cluster can't wait for this check.
             pulumi.Output.from_input(self._check_authority(cluster.authority))
         if self.membership.is_last:
-            _warn([*list_automatic_failover_warnings(settings), *list_window_warnings(settings)])
-            _warn(list_series_warnings(settings))
+            _warn(list_automatic_failover_warnings, settings)
+            _warn(list_window_warnings, settings)
+            _warn(list_series_warnings, settings)
             get_claims().call_at_end(lambda: _warn_of_synchronous_queues(cluster))
         self._members.add(region, cluster.as_peer, cluster.outputs(settings.dr.role(region)))
 
@@ -135,17 +137,17 @@ class Member:
         return []
 
 
-def _warn(texts: Iterable[str]) -> None:
-    for text in texts:
-        pulumi.log.warn(
-            f"Failover: {text.replace('dr.', '').replace('broker.', '').removeprefix('regions.')}"
-        )
+def _warn(list_warnings: Callable[[Settings], Iterable[str]], settings: Settings) -> None:
+    names = {f"regions.{region}.broker.": f"{region}." for region in settings.regions}
+    with use_wording(Wording("Failover", {"dr.": "", "regions.": "", **names})):
+        for text in list_warnings(settings):
+            pulumi.log.warn(f"Failover: {text}")
 
 
 def _warn_of_synchronous_queues(cluster: RegionComponent) -> None:
     """Compares them with the vhosts that the program has added."""
     topology = cluster.settings.topology.model_copy(update={"vhosts": cluster.additions.vhosts})
-    _warn(list_synchronous_warnings(cluster.settings.model_copy(update={"topology": topology})))
+    _warn(list_synchronous_warnings, cluster.settings.model_copy(update={"topology": topology}))
 
 
 def describe_peer_record(

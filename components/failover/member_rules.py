@@ -129,7 +129,7 @@ def add_members(failover: Failover, parser: StackArguments, own: Settings) -> Se
         "tls": own.tls.model_copy(update={"link_generations": failover.link_generations}),
     }
     stand_ins = [("regions", name) for name in regions.keys() - {region, *failover.clusters}]
-    names = {"dr.": "the Failover's ", "; write it under warren:broker": "; give all members one"}
+    names = {"dr.": "the Failover's "}
     if own.backup is not None:
         values["backup"] = assume_storage(own.backup, region, regions)
     return replace(

@@ -9,6 +9,7 @@ from warren.components.guards.losses import Loss
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.replication import VHOST, has_replication
+from warren.components.shared.argument_names import name_key, name_source
 from warren.components.shared.erlang_archive import is_archive_of
 from warren.components.state.failover import read_fence
 from warren.components.state.resources import DeployedResources, read_fields, read_property
@@ -22,15 +23,16 @@ def find_removed_vhosts(documents: _Documents, settings: Settings) -> Iterator[L
     if any(map(has_replication, documents)) and not settings.dr.replicates_queues:
         yield Loss(
             f"vhost/{VHOST}",
-            "the replication of queues would end (warren:dr.replicate). A failover then restores nothing "
-            "from the replicas, which may have the last copy of a lost region's messages. Applications "
-            "can declare their converted queues again only after the steps of docs/stock-rabbitmq.md",
+            f"the replication of queues would end ({name_key('warren:dr.replicate')}). A failover then "
+            "restores nothing from the replicas, which may have the last copy of a lost region's "
+            "messages. Applications can declare their converted queues again only after the steps of "
+            "docs/stock-rabbitmq.md",
         )
     for name in sorted(deployed - settings.topology.vhosts.keys() - {VHOST}):
         yield Loss(
             f"vhost/{name}",
-            f"vhost '{name}' would be removed (warren:topology.vhosts). Queues with messages stay, but "
-            "get no new standby copies, and a failover would not deliver them",
+            f"vhost '{name}' would be removed ({name_key('warren:topology.vhosts')}). Queues with messages "
+            "stay, but get no new standby copies, and a failover would not deliver them",
         )
 
 
@@ -56,8 +58,8 @@ def validate_epoch(deployed: tuple[int, str], dr: Dr) -> Iterator[str]:
     epoch, primary = deployed
     if dr.epoch == epoch and dr.primary != primary:
         yield (
-            f"warren:dr.epoch: {primary} was deployed as primary at epoch {epoch}, so {dr.primary} would "
-            f"not be promoted; write {epoch + 1}"
+            f"{name_key('warren:dr.epoch')}: {primary} was deployed as primary at epoch {epoch}, so "
+            f"{dr.primary} would not be promoted; write {epoch + 1}"
         )
 
 
@@ -71,8 +73,8 @@ def describe_promotion(
     epoch, primary = role
     if dr.epoch < epoch:
         yield (
-            f"warren:dr.epoch: epoch {epoch} is deployed, with {primary} as primary, and regions ignore a "
-            "lower one. This stack file may be older than the last promotion"
+            f"{name_key('warren:dr.epoch')}: epoch {epoch} is deployed, with {primary} as primary, and "
+            f"regions ignore a lower one. This {name_source()} may be older than the last promotion"
         )
     if dr.epoch <= epoch or dr.primary == primary or live_role == (dr.epoch, dr.primary):
         return
@@ -80,13 +82,14 @@ def describe_promotion(
     files = [name for one in deployed.values() for name in read_fields(read_property(one, "data"))]
     if not any(name in modules or is_archive_of("warren_agent", name) for name in files):
         yield (
-            f"warren:dr.primary: the agents are of an earlier release. Unless a command has promoted "
-            f"{dr.primary} already, nobody delivers the messages of {primary}: see docs/upgrading.md"
+            f"{name_key('warren:dr.primary')}: the agents are of an earlier release. Unless a command has "
+            f"promoted {dr.primary} already, nobody delivers the messages of {primary}: see "
+            "docs/upgrading.md"
         )
         return
     promotion = (
-        f"warren:dr.primary: unless a command or an election has promoted {dr.primary} already, "
-        f"or has passed epoch {dr.epoch}, {dr.primary} replaces {primary}"
+        f"{name_key('warren:dr.primary')}: unless a command or an election has promoted {dr.primary} "
+        f"already, or has passed epoch {dr.epoch}, {dr.primary} replaces {primary}"
     )
     if primary in dr.lost:
         yield (
@@ -96,5 +99,5 @@ def describe_promotion(
     else:
         yield (
             f"{promotion}, and delivers its unacknowledged messages, besides those in its own queues. "
-            f"If {primary} is lost, add it to dr.lost"
+            f"If {primary} is lost, add it to {name_key('dr.lost')}"
         )

@@ -14,6 +14,7 @@ from warren.components.guards.unclaimed import check_unclaimed
 from warren.components.guards.update_check import Owner, UpdateCheck, describe_acceptance
 from warren.components.settings import Settings
 from warren.components.settings.load import complete_settings
+from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.context import Context
 from warren.components.state.claims import RefusedError, explain_error, get_claims
 from warren.components.state.deployed import (
@@ -119,7 +120,8 @@ def _guard(
         yield pulumi.ResourceOptions(
             transformations=[guard.record_and_hold_resource, transform_object]
         )
-        guard.check(live_role)
+        with use_wording(Wording(owner.kind if owner else None)):
+            guard.check(live_role)
     except Exception as error:
         guard.passed.set_exception(explain_error(error))
         if isinstance(error, RefusedError):

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from warren.components.guards.losses import LINK_CERTIFICATE, Loss
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
+from warren.components.shared.argument_names import name_key
 from warren.components.state.resources import DeployedResources
 
 
@@ -40,20 +41,23 @@ def find_lease_losses(dr: Dr, rekeyed: set[str], primary: str | None, stack: str
         yield Loss(
             f"lease/{holder}",
             f"{holder}: the primary would close while its links reconnect with new keys "
-            f"(warren:tls.link_generations.{holder}, dr.automatic). Make it a standby first",
+            f"({name_key('warren:tls.link_generations', holder)}, {name_key('dr.automatic')}). Make it a "
+            "standby first",
         )
     elif 2 * len({*dr.voters} - voters - {*dr.lost}) <= len(dr.voters):
         yield Loss(
             f"lease/{holder}",
             f"{holder}: the primary would have no majority, and close, while the links of "
-            f"{' and '.join(sorted(voters))} reconnect with new keys (warren:tls.link_generations, "
-            "dr.automatic). Raise one region's generation at a time, while no voter is lost",
+            f"{' and '.join(sorted(voters))} reconnect with new keys "
+            f"({name_key('warren:tls.link_generations')}, {name_key('dr.automatic')}). Raise one region's "
+            "generation at a time, while no voter is lost",
         )
     elif primary is None:
         for region in sorted(voters & {*dr.standby}):
             yield Loss(
                 f"lease/{region}",
                 f"{region}: it would close if it has been elected primary, while its links reconnect with "
-                f"new keys (warren:tls.link_generations.{region}, dr.automatic). Accept this if `warren "
-                f"status --stack {stack}` shows it as a standby",
+                f"new keys ({name_key('warren:tls.link_generations', region)}, "
+                f"{name_key('dr.automatic')}). Accept this if `warren status --stack {stack}` shows it as "
+                "a standby",
             )

@@ -13,6 +13,7 @@ from warren.components.rabbitmq.broker.names import BROKER, SERIES_ANNOTATION, S
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.rabbitmq.images import find_oldest_upgradable_series
 from warren.components.settings.values import parse_quantity
+from warren.components.shared.argument_names import is_stack_shaped, name_key, name_source
 from warren.components.shared.kubernetes.workload import COMPONENT
 from warren.components.shared.names.cluster import read_cluster_domain
 from warren.components.state.resources import (
@@ -154,9 +155,9 @@ def _find_region_loss(
     if destruction := _describe_destruction(key, outputs, new):
         name = read_property(outputs, "metadata", "name")
         what = {
-            NAMESPACE: f"namespace {name} would be {destruction} (warren:regions, warren:namespace). All its "
-            "messages and volumes would be lost",
-            PROVIDER: "it would leave its cluster (warren:regions), and all its messages would be lost",
+            NAMESPACE: f"namespace {name} would be {destruction}{_cite_keys('warren:namespace')}. "
+            "All its messages and volumes would be lost",
+            PROVIDER: f"it would leave its cluster{_cite_keys()}, and all its messages would be lost",
             STATEFUL_SET: f"the brokers' StatefulSet would be {destruction}. All brokers would stop at once",
         }
         yield Loss(f"region/{key.name}", f"{key.name}: {what[key.type]}")
@@ -170,9 +171,10 @@ def _find_broker_losses(
     if wanted == 1 and current > 1:
         yield Loss(
             f"brokers/{region}",
-            f"{region}: {current} brokers would become {wanted} (broker.replicas, broker.autoscaling). "
-            "Each message would then be on one disk, and classic queues of the other brokers would be gone. "
-            "Queue members move only if rabbitmq-0 is in sync, with a quorum and without an alarm",
+            f"{region}: {current} brokers would become {wanted} ({name_key('broker.replicas')}, "
+            f"{name_key('broker.autoscaling')}). Each message would then be on one disk, and classic "
+            "queues of the other brokers would be gone. Queue members move only if rabbitmq-0 is in sync, "
+            "with a quorum and without an alarm",
         )
     series = [
         read_property(side, "metadata", "annotations", SERIES_ANNOTATION)
@@ -182,15 +184,15 @@ def _find_broker_losses(
         yield Loss(
             f"series/{region}",
             f"{region}: RabbitMQ {series[0]} is deployed, and {series[1]} can't read its data "
-            "(broker.version). This stack file may be older than the last upgrade",
+            f"({name_key('broker.version')}). This {name_source()} may be older than the last upgrade",
         )
     elif None not in series and _parse_series(series[0]) < _parse_series(
         oldest := find_oldest_upgradable_series(series[1])
     ):
         yield Loss(
             f"series/{region}",
-            f"{region}: RabbitMQ can't go from {series[0]} to {series[1]} in one update (broker.version, "
-            f"broker.image). Upgrade to {oldest} first",
+            f"{region}: RabbitMQ can't go from {series[0]} to {series[1]} in one update "
+            f"({name_key('broker.version')}, {name_key('broker.image')}). Upgrade to {oldest} first",
         )
     domains = [
         read_cluster_domain(read_property(side, "metadata", "annotations"))
@@ -200,8 +202,8 @@ def _find_broker_losses(
         yield Loss(
             f"region/{region}",
             f"{region}: the brokers' node names would end in {domains[1]}, not {domains[0]} "
-            "(broker.cluster_domain), and the brokers would start without their queues and messages. Only "
-            "brokers that have never started lose nothing",
+            f"({name_key('broker.cluster_domain')}), and the brokers would start without their queues and "
+            "messages. Only brokers that have never started lose nothing",
         )
     yield from _find_unchanged_volumes(region, outputs, new)
 
@@ -225,7 +227,8 @@ def _find_unchanged_volumes(region: str, outputs: _Outputs, new: PlannedResource
     if parse_quantity(new_size) < min(parse_quantity(size), parse_quantity(claimed or size)):
         yield Loss(
             f"volume/{region}",
-            f"{region}: volumes can't shrink from {size} to {new_size} (broker.storage). {remedy}",
+            f"{region}: volumes can't shrink from {size} to {new_size} ({name_key('broker.storage')}). "
+            f"{remedy}",
         )
     elif new_class not in ("", class_):
         yield Loss(None, f"{region}: the brokers' volumes can't change to {new_class}. {remedy}")
@@ -245,8 +248,8 @@ def _find_storage_class_loss(
         ):
             yield Loss(
                 f"region/{key.name}",
-                f"{key.name}: the brokers' StatefulSet would be replaced with its storage class "
-                "(warren:regions, storage), and all brokers would stop at once. Run one update with this "
+                f"{key.name}: the brokers' StatefulSet would be replaced with its storage class"
+                f"{_cite_keys('storage')}, and all brokers would stop at once. Run one update with this "
                 "release before that change",
             )
 
@@ -352,8 +355,8 @@ def _describe_generation_rollback(name: str, current: int, wanted: int) -> Loss:
     return Loss(
         f"secret/{name}",
         f"{name} is at generation {current}, and generation {wanted} would replace it by yet another secret "
-        "(password_generations, cookie_generation, link_generations). This stack file may be older than "
-        "the last rotation",
+        f"(password_generations, cookie_generation, link_generations). This {name_source()} may be older "
+        "than the last rotation",
     )
 
 
@@ -368,3 +371,9 @@ def _find_authority_loss(
             f"the CA {key.name} would be {destruction} (tls.ca_validity). All certificates that it "
             "signed would be replaced, and clients would need the new CA certificate",
         )
+
+
+def _cite_keys(*keys: str) -> str:
+    """Returns the keys that cause a region's loss in parentheses, with `regions` if the reader has it."""
+    paths = ("warren:regions", *keys) if is_stack_shaped() else keys
+    return f" ({', '.join(map(name_key, paths))})" if paths else ""

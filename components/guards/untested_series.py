@@ -11,6 +11,7 @@ from warren.components.rabbitmq.broker.source_plugin import COMPILER
 from warren.components.settings import Settings
 from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
 from warren.components.settings.rules.tested_series import list_untested_regions
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.context import Context
 from warren.components.state.resources import DeployedResources, read_property
 
@@ -36,5 +37,6 @@ def find_untested_series(
             and (context.resource_name(region), series) not in running
         ):
             yield Loss(
-                name_acceptance(series), f"{region}: {describe_untested(series)} (broker.version)"
+                name_acceptance(series),
+                f"{region}: {describe_untested(series)} ({name_key('broker.version')})",
             )

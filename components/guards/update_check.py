@@ -44,7 +44,7 @@ from warren.components.guards.untested_series import find_untested_series
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.settings import Settings
 from warren.components.settings.models.fence import fenced_regions
-from warren.components.shared.argument_names import name_arguments
+from warren.components.shared.argument_names import name_key, name_source
 from warren.components.shared.context import Context
 from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.claims import RefusedError, get_claims
@@ -213,7 +213,7 @@ class UpdateCheck:
             *(validate_first_role(self._member, own, settings.dr) if self._member else ()),
         ]
         if errors:
-            raise RefusedError(self._name_arguments("\n".join([*errors, "Nothing was changed."])))
+            raise RefusedError("\n".join([*errors, "Nothing was changed."]))
         reachable = self._select_reachable(self._deployed)
         if outage.is_failover:
             refuse_other_domain(self._state, self._context, settings.dr)
@@ -250,7 +250,7 @@ class UpdateCheck:
                 if name not in needed | unclaimed
             ),
         ):
-            pulumi.log.warn(self._name_arguments(text))
+            pulumi.log.warn(text)
         for text in self._lost.list_warnings():
             pulumi.log.warn(text)
         self._lost.keep_removed(self._own)
@@ -270,7 +270,7 @@ class UpdateCheck:
         if role is not None:
             reachable = self._select_reachable(shared.deployed)
             for text in definitions.describe_promotion(role, live_role, settings.dr, reachable):
-                pulumi.log.warn(self._name_arguments(text))
+                pulumi.log.warn(text)
         primary = self._choose_primary(live_role or role)
         rekeyed = list_rekeyed_regions(shared.deployed, settings)
         epoch = live_role[0] if live_role else definitions.read_deployed_epoch(documents)
@@ -292,9 +292,6 @@ class UpdateCheck:
             return find_leaving_losses(settings.dr.primary, documents)
         return definitions.find_removed_vhosts(documents, settings)
 
-    def _name_arguments(self, text: str) -> str:
-        return name_arguments(text, self._owner.kind if self._owner else None)
-
     def _choose_primary(self, role: tuple[int, str] | None) -> str:
         """Returns the primary after this update: the declared one only if its epoch is the highest."""
         dr = self._settings.dr
@@ -308,8 +305,8 @@ class UpdateCheck:
         created = {urn.name for urn in map(Urn.parse, self._own) if urn.types[-1] in types}
         for region in sorted(self._lost.providers.keys() - created):
             yield (
-                f"warren:dr.lost: '{region}' was never deployed; remove it from this list, or from the "
-                "whole stack file"
+                f"{name_key('warren:dr.lost')}: '{region}' was never deployed; remove it from this list, "
+                f"or from the whole {name_source()}"
             )
 
     def _select_reachable(self, deployed: DeployedResources) -> DeployedResources:
@@ -330,7 +327,7 @@ class UpdateCheck:
         names = [*self._settings.accept_loss, *(loss.name for loss in refused if loss.name)]
         lines = [
             "This update would lose data or stop brokers. Nothing was changed.",
-            *(f"  - {self._name_arguments(loss.text)}." for loss in refused),
+            *(f"  - {loss.text}." for loss in refused),
             f"Undo the change. {describe_acceptance(self._owner).describe(names)}",
             *list_ways_around(),
         ]

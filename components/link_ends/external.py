@@ -32,6 +32,7 @@ from warren.components.settings.models.topology.parameters import VhostShovel, V
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.external_warnings import list_external_warnings
 from warren.components.settings.validation.model import Finding, Loc
+from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.inputs import apply_inputs, as_input, resolve_model
 from warren.components.shared.names.external import LINK_PREFIX
 from warren.components.shared.names.link_templates import name_template_component
@@ -102,11 +103,12 @@ class ExternalLink:
         ]
         parse = self._parse_shovel if kind == "shovel" else self._parse_upstream
         settings = parse(replace(parser, others=others), given)
-        title = f"ExternalBroker({self._broker.name!r}): "
-        warnings = [
-            text.replace(f"external.{self._key}.", title)
-            for text in list_external_warnings(settings)
-        ]
+        names = {
+            f"external.{self._key}.": f"ExternalBroker({self._broker.name!r}): ",
+            "broker.": "cluster's ",
+        }
+        with use_wording(Wording(parser.component, names)):
+            warnings = list(list_external_warnings(settings))
         if "source_exchange" in given:
             warnings.append(
                 "source_exchange: what is published while the shovel is disconnected is not copied. To keep "

@@ -50,7 +50,11 @@ def describe_arguments(name: str) -> StackArguments:
         "dr": {"primary": name},
         "topology": {"users": {}},
     }
-    names = {f"backup.regions.{name}": "backup.to", "has cloud: existing": "has no kubernetes="}
+    names = {
+        f"backup.regions.{name}": "backup.to",
+        f"regions.{name}.": "",
+        f"regions.{name}.broker.": "",
+    }
     return StackArguments(
         "RabbitMQCluster", name, ClusterArguments, places, others, (*region, "broker"), names=names
     )

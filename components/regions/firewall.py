@@ -10,6 +10,7 @@ from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.rules.ranges import validate_firewall
+from warren.components.shared.argument_names import use_wording
 from warren.components.shared.inputs import as_input_list
 from warren.components.shared.pending import Pending
 from warren.components.state.later_lines import GrowingList, compute_at_end
@@ -54,10 +55,8 @@ class Firewall:
         def list_problems(more: int) -> list[str]:
             if regions[region].broker.service.type != "LoadBalancer":
                 return []
-            return [
-                self._parser.rename_keys(text)
-                for _, text in validate_firewall(settings, region, more)
-            ]
+            with use_wording(self._parser.wording):
+                return [text for _, text in validate_firewall(settings, region, more)]
 
         self._parser.refuse(("allowed_sources", text) for text in list_problems(len(added)))
         own = regions[region].count_own_sources()

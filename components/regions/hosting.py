@@ -21,6 +21,7 @@ from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.clouds.hosted import HostedRegion
 from warren.components.settings.models.clouds.load_balancer import is_public_load_balancer
 from warren.components.settings.rules.ranges import list_public_ports
+from warren.components.shared.argument_names import use_wording
 from warren.components.shared.context import Context
 from warren.components.state.deployed import get_known_state, read_broker_part
 from warren.components.state.resources import (
@@ -32,6 +33,19 @@ from warren.components.state.resources import (
 
 _SERVICE = "kubernetes:core/v1:Service"
 _INGRESS_PORT = 443
+
+
+def _name_host_keys(host: Host, region: str) -> dict[str, str]:
+    """Returns the names of a region's keys that are arguments of its cloud's `Cluster`."""
+    network = f"regions.{region}.network.existing"
+    return {
+        f"regions.{region}.": f"{host.title}: ",
+        f"regions.{region}.advertise": "advertise",
+        f"regions.{region}.management": "management",
+        f"{network}.": f"{host.title}: ",
+        **{f"{network}.{key}": f"{host.title}: {name}" for key, name in host.arguments.items()},
+        "network.": f"{host.title}'s network.",
+    }
 
 
 class Hosting:
@@ -52,16 +66,7 @@ class Hosting:
         self._site = cast("type[CloudSite]", vars(import_cloud_module(host.cloud))["Site"])
         self._ports = list_public_ports(given.broker, is_fenced=is_member)
         self._service = read_broker_part(_SERVICE, f"{self._region}-amqps")
-        names = {
-            f"regions.{self._region}.advertise": "advertise",
-            f"regions.{self._region}.": f"{host.title}: ",
-            **{f"network.existing.{key}": name for key, name in host.arguments.items()},
-            "network.existing.": "",
-            "under network.existing": "as the clusters' subnets",
-            "as network.": f"in {host.title}, as network.",
-            "broker.": "",
-        }
-        self.parser = replace(parser, names={**parser.names, **names})
+        self.parser = replace(parser, names={**parser.names, **_name_host_keys(host, self._region)})
         if is_member:
             self._site.warn_of_provider(host)
 
@@ -70,7 +75,8 @@ class Hosting:
         own = self._own
         values = {key: getattr(own, key) for key in own.model_fields_set - {"links", "broker"}}
         region = self.describe_region()
-        region, findings = validate_by_model(type(region))(cast("Any", region))
+        with use_wording(self.parser.wording):
+            region, findings = validate_by_model(type(region))(cast("Any", region))
         self.parser.refuse_keys(("regions", self._region), findings)
         values["regions"] = {self._region: region}
         return replace(self.parser, others=values).parse(more)

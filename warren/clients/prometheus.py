@@ -19,7 +19,7 @@ from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError, explain_error, explain_status
 from warren.clients.streams import connect_https
 from warren.components.shared.names.prometheus import PROMETHEUS, PROMETHEUS_PORT
-from warren.project.suggestions import name_settings
+from warren.project.suggestions import get_wording
 
 SECONDS = 10.0
 """For each step."""
@@ -111,9 +111,8 @@ def open_prometheus(cluster: Cluster, namespace: str, ca: str) -> Generator[Prom
             )
         except ApiError as error:
             if error.status == 404:
-                raise PrometheusError(
-                    name_settings("it has no Prometheus (`monitoring.kind: own` creates one)")
-                ) from None
+                remedy = "monitoring.kind: own" if get_wording().is_stack_shaped else "Monitoring"
+                raise PrometheusError(f"it has no Prometheus (`{remedy}` creates one)") from None
             raise PrometheusError(f"{cluster.description} {explain_status(error.status)}") from None
         except UnansweredError as error:
             raise PrometheusError(error.summary) from None

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
-from warren.components.shared.argument_names import name_arguments
+from warren.components.shared.argument_names import Wording
 from warren.lab import COMMAND as LAB_COMMAND
 
 CARRIED = ("--stack", "--cwd", "--engine", "--break-glass", "--kubeconfig", "--namespace")
@@ -75,9 +75,19 @@ def mark_own_program(declared_by: str) -> None:
         run.declared_by = declared_by
 
 
-def name_settings(text: str) -> str:
-    """Returns a text with a stack file's keys as the run's project has them."""
-    return name_arguments(text, _runs[-1].declared_by if _runs else None)
+def get_wording() -> Wording:
+    """Returns the names that the run's project has for the settings."""
+    return Wording(_runs[-1].declared_by if _runs else None)
+
+
+def name_setting(path: str) -> str:
+    """Returns a stack file's key, or the argument that the run's program has for it."""
+    return get_wording().name_key(path)
+
+
+def name_project() -> str:
+    """Returns where the run's project has its settings: "stack file" or "program"."""
+    return get_wording().source
 
 
 def is_option_accepted(command: str, option: str) -> bool:

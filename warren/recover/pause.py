@@ -12,7 +12,7 @@ from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.project.polling import poll
 from warren.project.progress import Progress
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_project, name_setting, suggest_command
 from warren.recover.detection.voters import Voter, parse_voter
 from warren.recover.journal.journal import describe_user
 
@@ -56,9 +56,8 @@ def set_pause(
     if not voters:
         raise WarrenError(
             "No region that answers reports an automatic failover.",
-            name_settings(
-                f"It needs dr.automatic in the stack file. Check {suggest_command('warren status')}."
-            ),
+            f"It needs {name_setting('dr.automatic')} in the {name_project()}. Check "
+            f"{suggest_command('warren status')}.",
             1 if silent else 2,
         )
     everybody = sorted({name for voter in voters.values() for name in voter.hears})

@@ -96,14 +96,10 @@ class ManagedCluster(pulumi.ComponentResource):
     def _refuse_network(self, findings: Sequence[Finding]) -> None:
         """Raises an error for what a lookup has found wrong with the existing network."""
         arguments = self._NETWORK_ARGUMENTS
-        first = next(iter(arguments.values()))
         refuse_arguments(
             self._CLASS_NAME,
             self.pulumi_resource_name,
-            [
-                (arguments.get(str(key), key), text.replace("network.existing", first))
-                for key, text in findings
-            ],
+            [(arguments.get(str(key), key), text) for key, text in findings],
         )
 
     def _register_attributes(self, **more: pulumi.Input[Any]) -> None:

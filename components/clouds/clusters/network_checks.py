@@ -19,7 +19,8 @@ from warren.components.shared.inputs import (
 )
 
 OWN_NETWORK = (
-    "warren created this network for the region, and would now delete it; remove network.existing"
+    "warren created this network for the region, and would now delete it; don't name it as an existing "
+    "network"
 )
 
 

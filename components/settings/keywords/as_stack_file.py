@@ -28,6 +28,7 @@ from warren.components.settings.validation.model import (
     format_key_path,
     prefix_findings,
 )
+from warren.components.shared.argument_names import Wording, use_wording
 
 DEFAULT_DOMAIN = "rabbitmq.internal"
 """The domain in the certificate of a cluster without one. No public name ends in `.internal`."""
@@ -45,7 +46,7 @@ class StackArguments:
         others: the settings that the component adds by itself.
         root: the path in the settings of the mapping that most arguments are keys of.
         prefix: what the names of the component's regions begin with.
-        names: what messages should say in place of paths of the settings.
+        names: the component's own names of keys, as `Wording` takes them.
         with_rules: whether the rules between sections run. They need to know the brokers.
         unreported: the paths of stand-ins in the settings, whose errors only repeat others.
     """
@@ -61,6 +62,10 @@ class StackArguments:
     with_rules: bool = True
     unreported: Collection[Loc] = ()
 
+    @property
+    def wording(self) -> Wording:
+        return Wording(self.component, self.names)
+
     def parse(self, arguments: Mapping[str, Any]) -> Settings:
         """Returns the settings. They may contain stand-ins for Outputs.
 
@@ -72,16 +77,20 @@ class StackArguments:
 
     def refuse(self, findings: Iterable[Finding]) -> None:
         """Raises an `ArgumentError` if there are findings."""
-        refuse_arguments(self.component, self.name, findings)
+        with use_wording(self.wording):
+            refuse_arguments(self.component, self.name, findings)
 
     def refuse_keys(self, loc: Loc, findings: Iterable[Finding]) -> None:
         """Refuses findings about the keys below `loc`, in the words of the arguments."""
-        self.refuse(
-            (self._locate(at), self.rename_keys(text))
-            for at, text in prefix_findings(loc, findings)
-        )
+        self.refuse((self._locate(at), text) for at, text in prefix_findings(loc, findings))
 
     def _validate(self, arguments: Mapping[str, Any]) -> tuple[Settings, Iterable[Finding]]:
+        with use_wording(self.wording):
+            return self._validate_as_stack(arguments)
+
+    def _validate_as_stack(
+        self, arguments: Mapping[str, Any]
+    ) -> tuple[Settings, Iterable[Finding]]:
         values: Any = self.others
         # The outer ones first, since an argument may be a key inside another one.
         for key in sorted(
@@ -98,7 +107,7 @@ class StackArguments:
             *_find_plaintext_secrets(arguments),
             *self._validate_unplaced(arguments),
             *(
-                (self._locate(loc), self.rename_keys(text))
+                (self._locate(loc), text)
                 for loc, text in prefix_findings((), findings)
                 if not any(loc[: len(path)] == path for path in self.unreported)
             ),
@@ -121,12 +130,7 @@ class StackArguments:
         shorter = min(len(loc), len(self.root))
         if loc[:shorter] == self.root[:shorter]:
             return loc[shorter:]
-        return (self.rename_keys(format_key_path(loc)),)
-
-    def rename_keys(self, text: str) -> str:
-        for path, name in self.names.items():
-            text = text.replace(path, name)
-        return text
+        return (self.wording.name_key(format_key_path(loc)),)
 
 
 def describe_clusters(regions: Mapping[str, RegionBase]) -> dict[str, Any]:

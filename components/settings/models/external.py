@@ -30,6 +30,7 @@ from warren.components.settings.values import (
     ObjectName,
     Regex,
 )
+from warren.components.shared.argument_names import is_stack_shaped
 
 PORTS = {"amqp": 5672, "amqps": 5671}
 """Default ports, by a URI's scheme."""
@@ -141,7 +142,8 @@ class External(Model):
 
     def _find_login_errors(self) -> Iterator[Finding]:
         if self.user is None and not self.client_certificate:
-            yield "user", "missing; write the user to log in as, or client_certificate: true"
+            other = "client_certificate: true" if is_stack_shaped() else "pass client_certificate"
+            yield "user", f"missing; write the user to log in as, or {other}"
         elif self.user is not None and self.sasl != "external":
             yield "sasl", "has no effect with user, who logs in by password; remove one of them"
 

@@ -11,6 +11,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.settings.values import duration_ms
+from warren.components.shared.argument_names import name_key
 
 MIN_VOTERS = 3
 MIN_BROKERS = 3
@@ -70,7 +71,7 @@ def validate_automatic_failover(settings: Settings) -> Iterator[Finding]:
             key,
             f"needs three voters, and has {' and '.join(dr.voters)}: of two regions that can't reach each "
             "other, neither can know whether the other is lost. Declare a third region, and name it as "
-            "dr.automatic.witness or in dr.standby",
+            f"{name_key('dr.automatic.witness')} or in {name_key('dr.standby')}",
         )
 
 
@@ -83,12 +84,13 @@ def list_automatic_failover_warnings(settings: Settings) -> Iterator[str]:
     lease = settings.dr.automatic.lease
     if duration_ms(lease) < duration_ms(DEFAULT_LEASE):
         yield (
-            f"dr.automatic.lease: {lease} may end while a region gets over the loss of one broker, and so "
-            f"cause a failover; write {DEFAULT_LEASE} or more"
+            f"{name_key('dr.automatic.lease')}: {lease} may end while a region gets over the loss of one "
+            f"broker, and so cause a failover; write {DEFAULT_LEASE} or more"
         )
     for name in sorted(settings.dr.candidates):
         if settings.regions[name].broker.replicas < MIN_BROKERS:
             yield (
-                f"dr.automatic: '{name}' has fewer than {MIN_BROKERS} brokers, so a restart of one is the "
-                f"loss of the region, and may cause a failover; write broker.replicas: {MIN_BROKERS}"
+                f"{name_key('dr.automatic')}: '{name}' has fewer than {MIN_BROKERS} brokers, so a restart "
+                "of one is the loss of the region, and may cause a failover; write "
+                f"{name_key('broker.replicas')}: {MIN_BROKERS}"
             )

@@ -15,6 +15,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.exchanges import BUILT_IN_EXCHANGES
 from warren.components.settings.rabbitmq.patterns import validate_match_time
 from warren.components.settings.validation.model import Finding, Loc
+from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
 def validate_backup(settings: Settings) -> Iterator[Finding]:
@@ -50,7 +51,7 @@ def validate_storage(settings: Settings) -> Iterator[Finding]:
             yield (
                 (*path, key),
                 f"needs {bucket.cluster_login}, and {name} is on {registry.cloud_facts(region.cloud).title}; "
-                f"write backup.regions.{name} with storage of that cloud, such as managed",
+                f"write {name_key('backup.regions', name)} with storage of that cloud, such as managed",
             )
 
 
@@ -59,10 +60,11 @@ def _validate_managed(
 ) -> Iterator[Finding]:
     cloud = region.cloud
     if cloud not in registry.backup_facts():
+        reason = f"cloud: {cloud}" if is_stack_shaped() else "no kubernetes="
         yield (
             path,
-            f"warren creates no cloud resources for {name}, which has cloud: {cloud}; write "
-            f"backup.regions.{name} with a bucket or volume of your own",
+            f"warren creates no cloud resources for {name}, which has {reason}; write "
+            f"{name_key('backup.regions', name)} with a bucket or volume of your own",
         )
         return
     if not all(map(is_known, region.owner_and_realm())):
@@ -84,7 +86,7 @@ def _validate_managed(
         yield (
             (*path, cloud),
             f"{place} is in another partition of {title} than {own}, where {name} runs; write a region of "
-            f"the same, under backup.regions.{name} if other regions need this one",
+            f"the same, under {name_key('backup.regions', name)} if other regions need this one",
         )
 
 
@@ -101,7 +103,8 @@ def list_identity_warnings(backup: Backup, regions: Mapping[str, RegionBase]) ->
                 (*path, key),
                 f"needs the workload identity of {registry.cloud_facts(cloud).title}, which the "
                 f"cluster of {name} "
-                f"lacks unless you add it; write backup.regions.{name} with storage of its own cloud",
+                f"lacks unless you add it; write {name_key('backup.regions', name)} with storage of its "
+                "own cloud",
             )
         elif region.cloud not in registry.backup_facts() and (
             warning := bucket.warn_of_existing_cluster(name)

@@ -8,6 +8,7 @@ from warren.components.settings.models.broker.certificates import OwnCertificate
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding, Loc
 from warren.components.settings.values import duration_ms
+from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
 def validate_certificate_names(settings: Settings) -> Iterator[Finding]:
@@ -58,10 +59,10 @@ def validate_standby_client_ca(settings: Settings) -> Iterator[Finding]:
         return
     for region, spec in settings.regions.items():
         if region in settings.dr.standby and spec.broker.client_ca is None:
+            remedy = "write it under warren:broker" if is_stack_shaped() else "give all members one"
             yield (
                 ("regions", region, "broker", "client_ca"),
-                "missing, so client certificates would be refused after a failover; write it under "
-                "warren:broker",
+                f"missing, so client certificates would be refused after a failover; {remedy}",
             )
 
 
@@ -88,7 +89,7 @@ def list_certificate_warnings(settings: Settings) -> Iterator[str]:
         own = spec.broker.certificate
         if own is None or own.ca is not None:
             continue
-        key = (
+        key = name_key(
             "broker.certificate"
             if own == settings.broker.certificate
             else f"regions.{region}.broker.certificate"

@@ -9,6 +9,8 @@ from warren.components.settings.models.naming import global_names, record_type_o
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding, prefix_findings
+from warren.components.settings.validation.suggestions import suggest_dns
+from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
 def validate_zone_labels(settings: Settings) -> Iterator[Finding]:
@@ -41,7 +43,7 @@ def validate_name_server_load_balancers(settings: Settings) -> Iterator[Finding]
             yield (
                 ("naming", "cloud"),
                 f"the name servers of '{name}' could not be reached, since {obstacle}, or "
-                "naming.service.type: ClusterIP",
+                f"{name_key('naming.service.type')}: ClusterIP",
             )
 
 
@@ -49,10 +51,11 @@ def list_name_server_warnings(settings: Settings) -> Iterator[str]:
     """Yields warnings about regions whose cloud may refuse the name servers' load balancer."""
     for name, region, _ in _list_name_server_load_balancers(settings):
         if region.can_refuse_mixed_protocols():
+            key = "naming.cloud: " if is_stack_shaped() else ""
             yield (
-                f"naming.cloud: the name servers of '{name}' need a load balancer with both UDP and TCP, "
-                f"which that cluster may refuse. If `up` gets no address, write naming.cloud: "
-                f"{region.cloud}, or naming.service.type: ClusterIP"
+                f"{key}the name servers of '{name}' need a load balancer with both UDP and TCP, "
+                f"which that cluster may refuse. If `up` gets no address, {suggest_dns(region.cloud)}, "
+                f"or {name_key('naming.service.type')}: ClusterIP"
             )
 
 

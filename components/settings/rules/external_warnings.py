@@ -11,6 +11,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import AMQP_1_0_SECTIONS, VhostShovel
 from warren.components.settings.rabbitmq.images import parse_image_release
 from warren.components.settings.values import is_ip_address, parse_major_minor
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.pending import Pending
 
 _WILDCARDS_SINCE = (4, 3, 6)
@@ -23,7 +24,7 @@ _SASL_EXTERNAL_SINCE = (4, 2, 1)
 def list_external_warnings(settings: Settings) -> Iterator[str]:
     """Yields the warnings as messages that begin with the key's path."""
     for name, cluster in settings.external.items():
-        key = f"external.{name}.{'uris' if cluster.uris else 'uri'}"
+        key = name_key("external", name, "uris" if cluster.uris else "uri")
         if not cluster.is_encrypted:
             yield (
                 f"{key}: the password and all messages cross the network unencrypted; write "
@@ -32,12 +33,13 @@ def list_external_warnings(settings: Settings) -> Iterator[str]:
         elif _may_have_wildcard(cluster) and (old := _find_older_image(settings, _WILDCARDS_SINCE)):
             yield (
                 f"{key}: brokers with the image {old} refuse a wildcard certificate, which hosted brokers "
-                "usually have. If that cluster has one, write a broker.image of RabbitMQ 4.3.6 or later"
+                f"usually have. If that cluster has one, write a {name_key('broker.image')} of RabbitMQ "
+                "4.3.6 or later"
             )
     for vhost, declared in settings.topology.vhosts.items():
         for name, shovel in declared.shovels.items():
             for key, text in _list_amqp_1_0_warnings(settings, shovel):
-                yield f"topology.vhosts.{vhost}.shovels.{name}.{key}: {text}"
+                yield f"{name_key('topology.vhosts', vhost, 'shovels', name, key)}: {text}"
 
 
 def _list_amqp_1_0_warnings(settings: Settings, shovel: VhostShovel) -> Iterator[tuple[str, str]]:
@@ -48,15 +50,16 @@ def _list_amqp_1_0_warnings(settings: Settings, shovel: VhostShovel) -> Iterator
         if len(cluster.uris) > 1:
             yield (
                 f"{side}.address",
-                f"by AMQP 1.0, RabbitMQ only connects to the first of external.{end.external}.uris; write "
-                "an address there that all of that cluster's brokers serve",
+                "by AMQP 1.0, RabbitMQ only connects to the first of "
+                f"{name_key('external', end.external, 'uris')}; write an address there that all of that "
+                "cluster's brokers serve",
             )
         needs_mechanism = cluster.user is None and cluster.sasl == "external"
         if needs_mechanism and (old := _find_older_image(settings, _SASL_EXTERNAL_SINCE)):
             yield (
                 f"{side}.address",
                 f"by AMQP 1.0, brokers with the image {old} log in anonymously, not by their certificate; "
-                "write a broker.image of RabbitMQ 4.2.1 or later",
+                f"write a {name_key('broker.image')} of RabbitMQ 4.2.1 or later",
             )
     regions = shovel.regions or settings.regions
     if any(settings.regions[region].broker.is_at_least(4, 2) for region in regions):

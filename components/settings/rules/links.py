@@ -13,6 +13,7 @@ from warren.components.settings.rabbitmq.patterns import matches_pattern, valida
 from warren.components.settings.rules.primary_links import has_primary_end
 from warren.components.settings.validation.model import Finding, chain_findings, prefix_findings
 from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.shared.argument_names import name_key
 
 
 def validate_links(settings: Settings) -> Iterator[Finding]:
@@ -58,7 +59,7 @@ def validate_link_names(settings: Settings) -> Iterator[Finding]:
         if link.name in seen:
             yield (
                 link.key_path(number),
-                f"links[{seen[link.name]}] already links {link.from_} to {link.to} in vhost "
+                f"{name_key('links', seen[link.name])} already links {link.from_} to {link.to} in vhost "
                 f"'{link.vhost}'; {link.duplicate_hint}",
             )
         seen[link.name] = number
@@ -101,8 +102,8 @@ def find_overriding_policies(settings: Settings) -> Iterator[Finding]:
                 if applies and matches_pattern(policy.pattern, name):
                     yield (
                         ("topology", "vhosts", link.vhost, "policies", key),
-                        f"matches exchange '{name}' of links[{number}], and only one policy applies "
-                        "to an exchange; use the exchange's arguments instead",
+                        f"matches exchange '{name}' of {name_key('links', number)}, and only one policy "
+                        "applies to an exchange; use the exchange's arguments instead",
                     )
 
 
@@ -116,8 +117,8 @@ def find_auto_delete_ends(settings: Settings) -> Iterator[Finding]:
             if name in declared and declared[name].auto_delete:
                 yield (
                     ("topology", "vhosts", link.vhost, f"{what}s", name, "auto_delete"),
-                    f"links[{number}] needs this {what}, and RabbitMQ may delete it; write false, or "
-                    "exclude it from the link",
+                    f"{name_key('links', number)} needs this {what}, and RabbitMQ may delete it; write "
+                    "false, or exclude it from the link",
                 )
 
 

@@ -11,6 +11,7 @@ from warren.components.settings.models.broker.annotations import (
 from warren.components.settings.models.clouds.load_balancer import has_private_address
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
 def find_unusable_load_balancers(settings: Settings) -> Iterator[Finding]:
@@ -28,7 +29,7 @@ def find_unusable_load_balancers(settings: Settings) -> Iterator[Finding]:
                 (*loc, AWS_CERTIFICATE),
                 f"makes the load balancer end TLS, and the links of '{peers[0]}' log in by their "
                 "certificate; remove it. To show clients a certificate of your own, write "
-                "broker.certificate",
+                f"{name_key('broker.certificate')}",
             )
         elif has_private_address(service.annotations):
             obstacles = (_find_internal_obstacle(settings, name, peer) for peer in peers)
@@ -40,11 +41,12 @@ def _find_internal_obstacle(settings: Settings, name: str, peer: str) -> str | N
     regions = settings.regions
     start = f"make the load balancer internal, and region '{peer}' connects to it, but"
     if new := next((key for key in (name, peer) if regions[key].has_new_network()), None):
+        place = "under network.existing" if is_stack_shaped() else "as the clusters' subnets"
         return (
             f"{start} warren creates the network of '{new}' and joins it with no other. Keep the load "
-            "balancer public and limit it by allowed_sources, or write joined networks under "
-            f"network.existing. If you have joined them yourself, write its address as "
-            f"regions.{name}.advertise.host"
+            "balancer public and limit it by allowed_sources, or write joined networks "
+            f"{place}. If you have joined them yourself, write its address as "
+            f"{name_key('regions', name, 'advertise.host')}"
         )
     why = regions[name].find_internal_obstacle(regions[peer])
     return why and f"{start} {why}"

@@ -8,6 +8,7 @@ from typing import get_args
 
 from warren.components.settings.models.clouds.base import Maintenance, Weekday
 from warren.components.settings.models.stack import Settings
+from warren.components.shared.argument_names import name_key
 
 _WEEK_MINUTES = 7 * 24 * 60
 
@@ -23,9 +24,9 @@ def list_window_warnings(settings: Settings) -> Iterator[str]:
     for (first, one), (second, other) in combinations(windows.items(), 2):
         if _is_open_at_start(one, other) or _is_open_at_start(other, one):
             yield (
-                f"regions.{second}.maintenance: overlaps the window of '{first}' ({one.day} {one.start} UTC, "
-                f"{one.hours} hours), so the clouds may restart the brokers of both at once; write "
-                "another day"
+                f"{name_key('regions', second, 'maintenance')}: overlaps the window of '{first}' "
+                f"({one.day} {one.start} UTC, {one.hours} hours), so the clouds may restart the brokers of "
+                "both at once; write another day"
             )
 
 

@@ -16,6 +16,7 @@ from warren.components.settings.rabbitmq.names import (
     stream_name_excess,
 )
 from warren.components.settings.validation.model import Finding, prefix_findings
+from warren.components.shared.argument_names import name_key
 
 DEFAULT_PROJECT = "warren"
 """The project's name if none is given."""
@@ -52,7 +53,7 @@ def validate_name_lengths(
             yield (
                 loc,
                 f"'{name.rstrip('-')}' under '{settings.domain[:40]}...' has {length} characters, and "
-                f"DNS allows {MAX_DNS_NAME_LENGTH}; write a shorter warren:domain",
+                f"DNS allows {MAX_DNS_NAME_LENGTH}; write a shorter {name_key('warren:domain')}",
             )
     for name in settings.regions:
         cluster = f"{project}-{stack}-{name}"

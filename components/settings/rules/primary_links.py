@@ -15,6 +15,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import VhostShovel, VhostUpstream
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.argument_names import name_key
 
 _Parameter = TypeVar("_Parameter", VhostShovel, VhostUpstream)
 
@@ -54,7 +55,7 @@ def _find_obstacles(settings: Settings, link: LinkBase) -> Iterator[tuple[str, s
         yield (
             other_key,
             f"'{other}' can be the primary itself, and the link would then lead from it to it; write "
-            "another region. A standby gets the primary's messages by dr.replicate",
+            f"another region. A standby gets the primary's messages by {name_key('dr.replicate')}",
         )
     elif dr.shape != "none":
         yield from link.find_obstacles_to_following(key)

@@ -11,6 +11,7 @@ from warren.components.settings.models.clouds.load_balancer import (
 )
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.pending import Pending
 
 _PRIVATE_RANGES = ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
@@ -37,14 +38,15 @@ def list_private_name_warnings(settings: Settings) -> Iterator[str]:
     private = sorted(name for name in settings.dr.candidates if _is_private(settings.regions[name]))
     if enabled and private:
         yield (
-            "naming.health_check.enabled: the checks come from the internet and can't reach the private "
-            f"address of {' and '.join(private)}, so the global name may point to a closed region; write "
-            "false, and each update points the name to the primary"
+            f"{name_key('naming.health_check.enabled')}: the checks come from the internet and can't reach "
+            f"the private address of {' and '.join(private)}, so the global name may point to a closed "
+            "region; write false, and each update points the name to the primary"
         )
     if enabled is False and settings.dr.automatic is not None:
         yield (
-            "naming.health_check.enabled: without health checks the global name follows an automatic "
-            "failover only at the next update with the new roles; give clients a list of all regions' hosts"
+            f"{name_key('naming.health_check.enabled')}: without health checks the global name follows an "
+            "automatic failover only at the next update with the new roles; give clients a list of all "
+            "regions' hosts"
         )
 
 

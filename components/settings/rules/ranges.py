@@ -18,6 +18,7 @@ from warren.components.settings.validation.model import (
     format_key_path,
     prefix_findings,
 )
+from warren.components.shared.argument_names import name_key
 
 Range = tuple[Loc, str]
 """Path of the key, and the range that it has."""
@@ -58,7 +59,7 @@ def _find_first_overlap(
             taken += [(loc, free)] if free else []
             yield (
                 loc,
-                f"{cidr} overlaps {other} of {format_key_path(other_loc)}; "
+                f"{cidr} overlaps {other} of {name_key(format_key_path(other_loc))}; "
                 f"{f'{free} is free' if free else 'write another range'}",
             )
             return
@@ -112,8 +113,8 @@ def list_own_source_warnings(settings: Settings) -> Iterator[str]:
         own = region.count_own_sources()
         for _, text in validate_firewall(settings, name, own) if own else ():
             yield (
-                f"regions.{name}.broker.service.allowed_sources: pods of this cluster can't connect by the "
-                f"load balancer or the global name. With their NAT addresses, {text}"
+                f"{name_key('regions', name, 'broker.service.allowed_sources')}: pods of this cluster "
+                f"can't connect by the load balancer or the global name. With their NAT addresses, {text}"
             )
 
 

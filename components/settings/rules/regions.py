@@ -12,14 +12,8 @@ from collections.abc import Iterator
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.names.cluster import DEFAULT_CLUSTER_DOMAIN
-
-_PRIMARY = {
-    "standby": "is already dr.primary; remove it",
-    "lost": "is the primary, which can't be left out; write another region as dr.primary and raise "
-    "dr.epoch by one, or remove it",
-}
-"""What is wrong with the primary in each list of `dr`."""
 
 
 def validate_roles(settings: Settings) -> Iterator[Finding]:
@@ -27,7 +21,13 @@ def validate_roles(settings: Settings) -> Iterator[Finding]:
     dr, regions = settings.dr, settings.regions
     if dr.primary not in regions:
         yield ("dr", "primary"), describe_undeclared("region", dr.primary, regions)
-    for key, reason in _PRIMARY.items():
+    primary_key = name_key("dr.primary")
+    errors_for_primary = {
+        "standby": f"is already {primary_key}; remove it",
+        "lost": f"is the primary, which can't be left out; write another region as {primary_key} and "
+        f"raise {name_key('dr.epoch')} by one, or remove it",
+    }
+    for key, reason in errors_for_primary.items():
         names = getattr(dr, key)
         for number, name in enumerate(names):
             if name not in regions:
@@ -86,7 +86,9 @@ def validate_namespace(settings: Settings) -> Iterator[Finding]:
     name, istio = settings.namespace, settings.mesh.istio
     # By the namespace, the key that refers to it.
     others = {
-        region.management.controller_namespace: f"regions.{key}.management.controller_namespace"
+        region.management.controller_namespace: name_key(
+            "regions", key, "management.controller_namespace"
+        )
         for key, region in settings.regions.items()
         if region.management is not None
     }

@@ -25,6 +25,7 @@ from warren.components.settings.rabbitmq.patterns import (
 )
 from warren.components.settings.rules.primary_links import has_primary_end
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
 def add_default_replication(values: Mapping[str, Any]) -> dict[str, Any] | None:
@@ -94,8 +95,8 @@ def validate_replication(settings: Settings) -> Iterator[Finding]:
             if isinstance(item, OrderedQueues) and _is_excluded(item, dr):
                 yield (
                     ("dr", *key, number),
-                    "has no effect, since dr.exclude leaves these queues out of the replication; remove them "
-                    "from one of the two",
+                    f"has no effect, since {name_key('dr.exclude')} leaves these queues out of the "
+                    "replication; remove them from one of the two",
                 )
     yield from _find_fed_standbys(settings)
 
@@ -114,24 +115,26 @@ def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
         if fills_queues and link.to in dr.candidates and link.vhost not in whole:
             yield (
                 ("links", number),
-                f"puts messages into the queues of '{link.to}', from where dr.replicate would move them "
-                f"to the primary as duplicates; {_suggest_following(dr, link)}add "
-                f"{{vhost: {link.vhost}}} to dr.exclude, or remove the link",
+                f"puts messages into the queues of '{link.to}', from where {name_key('dr.replicate')} "
+                f"would move them to the primary as duplicates; {_suggest_following(dr, link)}add {{vhost: "
+                f"{link.vhost}}} to {name_key('dr.exclude')}, or remove the link",
             )
     for name, vhost in settings.topology.vhosts.items():
         if dr.shape == "active-passive" and name not in whole:
             for place in _list_feeders(settings, vhost):
                 yield (
                     ("topology", "vhosts", name, *place),
-                    "runs in a standby too, so with dr.replicate its messages would come twice; write "
-                    f"regions: [primary]{' for its upstreams' if place[0] == 'policies' else ''}, or add "
-                    f"{{vhost: {name}}} to dr.exclude",
+                    f"runs in a standby too, so with {name_key('dr.replicate')} its messages would come "
+                    "twice; write regions: "
+                    f"[primary]{' for its upstreams' if place[0] == 'policies' else ''}, or add {{vhost: "
+                    f"{name}}} to {name_key('dr.exclude')}",
                 )
 
 
 def _suggest_following(dr: Dr, link: LinkBase) -> str:
     is_possible = dr.shape == "active-passive" and link.from_ not in dr.candidates
-    return "write to: primary, or " if is_possible else ""
+    remedy = "write to: primary" if is_stack_shaped() else "pass the Failover as the target"
+    return f"{remedy}, or " if is_possible else ""
 
 
 def has_federation_policy_in_standby(settings: Settings) -> bool:

@@ -12,7 +12,7 @@ from warren.components.settings.models.region import ManagementIngress
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.users import User
 from warren.components.settings.rabbitmq.patterns import find_escaped_variable
-from warren.components.settings.validation.model import Finding, format_key_path, prefix_findings
+from warren.components.settings.validation.model import Finding, format_warnings, prefix_findings
 from warren.components.settings.validation.open_ranges import is_public
 
 _NGINX = "nginx.ingress.kubernetes.io"
@@ -27,15 +27,13 @@ def list_restriction_warnings(settings: Settings) -> Iterator[str]:
         findings = [*prefix_findings(("broker", "service"), _find_open_service(region.broker))]
         if region.management is not None:
             findings += prefix_findings(("management",), _find_open_ingress(region.management))
-        for loc, text in findings:
-            yield f"{format_key_path(('regions', name, *loc))}: {text}"
+        yield from format_warnings(("regions", name), findings)
 
 
 def list_user_warnings(users: Mapping[str, User]) -> Iterator[str]:
     """Yields the warnings about users' rights."""
     for name, user in users.items():
-        for loc, text in prefix_findings(("topology", "users", name), _find_void_rights(user)):
-            yield f"{format_key_path(loc)}: {text}"
+        yield from format_warnings(("topology", "users", name), _find_void_rights(user))
 
 
 def _find_open_service(broker: Broker) -> Iterator[Finding]:

@@ -22,6 +22,7 @@ from warren.components.settings.models.topology.topology import Topology, topolo
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding, Loc, prefix_findings
+from warren.components.shared.argument_names import name_key
 
 
 @dataclass(frozen=True)
@@ -124,11 +125,10 @@ class _Graph:
                 ):
                     yield (
                         ("links", step.number),
-                        f"{step.route.transport} and {other.route.transport} (links[{other.number}]) "
-                        "both consume "
-                        f"{source_queue}, so each message goes to either {step.link.to} or {other.link.to}, "
-                        "at random. Remove one of them, or copy the exchange that fills the queue "
-                        "(mode: copy)",
+                        f"{step.route.transport} and {other.route.transport} "
+                        f"({name_key('links', other.number)}) both consume {source_queue}, so each message "
+                        f"goes to either {step.link.to} or {other.link.to}, at random. Remove one of them, "
+                        "or copy the exchange that fills the queue (mode: copy)",
                     )
             users = list_queue_readers(topology, vhost, queue)
             if users and step.link.needs_exclusive_source:
@@ -151,7 +151,7 @@ class _Graph:
                 (kind, name), (ends, end) = step.route.source, step.route.target
                 route = " -> ".join([step.link.from_, step.link.to, *(one.link.to for one in back)])
                 others = ", ".join(
-                    f"links[{one.number}]" for one in back if one.number != step.number
+                    name_key("links", hop.number) for hop in back if hop.number != step.number
                 )
                 yield (
                     ("links", step.number),

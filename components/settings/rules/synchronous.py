@@ -8,6 +8,7 @@ from warren.components.settings.models.dr import SynchronousQueues, list_exclusi
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.suggestions import suggest_similar
+from warren.components.shared.argument_names import name_key
 
 
 def list_synchronous_warnings(settings: Settings) -> Iterator[str]:
@@ -17,11 +18,13 @@ def list_synchronous_warnings(settings: Settings) -> Iterator[str]:
         return
     if synchronous.without_standby == "continue" and settings.dr.automatic is None:
         yield (
-            "dr.synchronous.without_standby: with continue and no third voter, a failover from a lost "
-            "primary can't prove that it had not gone on alone. Write refuse, or add dr.automatic"
+            f"{name_key('dr.synchronous.without_standby')}: with continue and no third voter, a failover "
+            "from a lost primary can't prove that it had not gone on alone. Write refuse, or add "
+            f"{name_key('dr.automatic')}"
         )
     for number, item in enumerate(synchronous.queues):
-        key, vhosts = f"dr.synchronous.queues[{number}]", settings.topology.vhosts
+        key = name_key("dr.synchronous.queues", number)
+        vhosts = settings.topology.vhosts
         if item.vhost not in vhosts:
             yield (
                 f"{key}.vhost: the stack does not declare '{item.vhost}', and a wrong name protects "

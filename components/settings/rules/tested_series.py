@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES, describe_untested
+from warren.components.shared.argument_names import name_key
 
 
 def list_untested_regions(settings: Settings) -> dict[str, str]:
@@ -18,4 +19,4 @@ def list_untested_regions(settings: Settings) -> dict[str, str]:
 def list_series_warnings(settings: Settings) -> Iterator[str]:
     """Warns of each such region. A guard refuses only the update that moves a region there."""
     for name, series in list_untested_regions(settings).items():
-        yield f"regions.{name}.broker.version: {describe_untested(series)}"
+        yield f"{name_key('regions', name, 'broker.version')}: {describe_untested(series)}"

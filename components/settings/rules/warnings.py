@@ -29,8 +29,12 @@ from warren.components.settings.rules.restrictions import (
 )
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.rules.tested_series import list_series_warnings
-from warren.components.settings.validation.model import Finding, format_key_path, prefix_findings
+from warren.components.settings.validation.model import (
+    Finding,
+    format_warnings,
+)
 from warren.components.settings.validation.suggestions import suggest_similar
+from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
 def list_warnings(settings: Settings) -> list[str]:
@@ -44,7 +48,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_series_warnings(settings),
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
-        *(f"topology.{text}" for text in _list_producer_warnings(settings.topology)),
+        *format_warnings(("topology",), find_idle_producers(settings.topology)),
         *_list_binding_warnings(settings.topology),
         *dict.fromkeys(list_certificate_warnings(settings)),
         *list_quorum_default_warnings(settings),
@@ -59,8 +63,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_user_warnings(settings.topology.users),
     ]
     for name, region in settings.regions.items():
-        own = prefix_findings(("regions", name), region.find_warnings())
-        messages += [f"{format_key_path(loc)}: {text}" for loc, text in own]
+        messages += format_warnings(("regions", name), region.find_warnings())
     if settings.tls.nodes_ca == "both":
         messages.append(
             "tls.nodes_ca: with 'both', any certificate of the stack, together with the Erlang "
@@ -75,7 +78,7 @@ def list_topology_warnings(topology: Topology) -> list[str]:
     return [
         *list_unknown_argument_warnings(topology.vhosts),
         *list_user_warnings(topology.users),
-        *_list_producer_warnings(topology),
+        *format_warnings(("topology",), find_idle_producers(topology)),
         *_list_binding_warnings(topology),
     ]
 
@@ -100,11 +103,6 @@ def find_idle_producers(topology: Topology) -> Iterator[Finding]:
             )
 
 
-def _list_producer_warnings(topology: Topology) -> Iterator[str]:
-    for loc, text in prefix_findings((), find_idle_producers(topology)):
-        yield f"{format_key_path(loc)}: {text}"
-
-
 def _list_binding_warnings(topology: Topology) -> Iterator[str]:
     for name, vhost in topology.vhosts.items():
         for number, binding in enumerate(vhost.bindings):
@@ -115,9 +113,9 @@ def _list_binding_warnings(topology: Topology) -> Iterator[str]:
                 and "routing_key" not in binding.model_fields_set
             ):
                 yield (
-                    f"topology.vhosts.{name}.bindings[{number}].routing_key: missing, and the direct "
-                    f"exchange {binding.exchange} takes the default '#' literally; write the key that "
-                    "publishers use"
+                    f"{name_key('topology.vhosts', name, 'bindings', number, 'routing_key')}: missing, and "
+                    f"the direct exchange {binding.exchange} takes the default '#' literally; write the "
+                    "key that publishers use"
                 )
 
 
@@ -125,8 +123,9 @@ def _list_backup_warnings(settings: Settings) -> Iterator[str]:
     backup = settings.backup
     if backup is None:
         return
-    for loc, text in prefix_findings((), list_identity_warnings(backup, settings.regions)):
-        yield f"{format_key_path(loc)}: {text}"
+    yield from format_warnings((), list_identity_warnings(backup, settings.regions))
+    if not is_stack_shaped():  # a RabbitMQCluster has no standby copies
+        return
     if backup.exchanges is None or (settings.dr.replicates_queues and backup.queue_pattern):
         return
 
@@ -141,15 +140,10 @@ def _list_backup_warnings(settings: Settings) -> Iterator[str]:
 def _list_broker_warnings(settings: Settings) -> Iterator[str]:
     """Yields warnings about the common broker settings, and about those of a region that differ from them."""
     common = settings.broker.warnings
-    yield from (
-        f"broker.{format_key_path(loc)}: {text}" for loc, text in prefix_findings((), common)
-    )
+    yield from format_warnings(("broker",), common)
     for name, region in settings.regions.items():
         own = [warning for warning in region.broker.warnings if warning not in common]
-        yield from (
-            f"regions.{name}.broker.{format_key_path(loc)}: {text}"
-            for loc, text in prefix_findings((), own)
-        )
+        yield from format_warnings(("regions", name, "broker"), own)
 
 
 def list_unknown_argument_warnings(vhosts: Mapping[str, Vhost]) -> Iterator[str]:
@@ -162,8 +156,9 @@ def list_unknown_argument_warnings(vhosts: Mapping[str, Vhost]) -> Iterator[str]
                 if name.startswith("x-") and name not in seen:
                     seen.add(name)
                     yield (
-                        f"topology.vhosts.{vhost}.queues.{key}.arguments.{name}: has no effect unless a "
-                        f"plugin or an application reads it{suggest_similar(name, list(QUEUE_ARGUMENTS))}"
+                        f"{name_key('topology.vhosts', vhost, 'queues', key, 'arguments', name)}: has no "
+                        "effect unless a plugin or an application reads "
+                        f"it{suggest_similar(name, list(QUEUE_ARGUMENTS))}"
                     )
 
 

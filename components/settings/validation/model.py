@@ -22,6 +22,8 @@ from pydantic import (
 )
 from pydantic_core import InitErrorDetails, PydanticCustomError
 
+from warren.components.shared.argument_names import name_key
+
 Loc = tuple[str | int, ...]
 """Path of a key, as in pydantic's errors: `("links", 0, "to")`."""
 
@@ -188,3 +190,9 @@ def find_duplicates(key: str, items: list[str]) -> Iterator[Finding]:
     for number, item in enumerate(items):
         if item in items[:number]:
             yield (key, number), f"{item} is listed twice; remove one"
+
+
+def format_warnings(loc: Loc, findings: Iterable[Finding]) -> Iterator[str]:
+    """Yields findings about the keys below `loc`, as messages that begin with the key's name."""
+    for path, text in prefix_findings(loc, findings):
+        yield f"{name_key(format_key_path(path))}: {text}"

@@ -9,6 +9,8 @@ from typing import Annotated, Any, Union, get_args, get_origin
 
 from pydantic import BaseModel
 
+from warren.components.shared.argument_names import is_stack_shaped
+
 Location = Sequence[str | int]
 
 
@@ -84,3 +86,8 @@ def _unwrap_annotation(annotation: Any) -> Iterator[Any]:
             yield from _unwrap_annotation(item)
     else:
         yield annotation
+
+
+def suggest_dns(cloud: str) -> str:
+    """Returns how the reader chooses a cloud's DNS."""
+    return f"write naming.cloud: {cloud}" if is_stack_shaped() else f"use {cloud}.Dns"

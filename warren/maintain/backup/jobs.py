@@ -20,7 +20,12 @@ from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, RESTIC_PAT
 from warren.errors import WarrenError
 from warren.project.polling import poll
 from warren.project.progress import Progress
-from warren.project.suggestions import name_settings, suggest_command, suggest_kubectl
+from warren.project.suggestions import (
+    name_project,
+    name_setting,
+    suggest_command,
+    suggest_kubectl,
+)
 
 CONTAINER = "backup"
 
@@ -72,7 +77,7 @@ class BackupJobs:
         if cron_job is None or files is None:
             raise WarrenError(
                 f"Region {region} has no backups.",
-                f"Declare {name_settings('warren:backup in the stack file')}, and run "
+                f"Declare {name_setting('warren:backup')} in the {name_project()}, and run "
                 f"`{suggest_command('warren up')}`: docs/backup.md.",
                 2,
             )
@@ -145,6 +150,6 @@ class BackupJobs:
         raise WarrenError(
             f"The backup's pod does not start in {self.region}: {trouble or 'it is pending'}."
             f"{quote_newest_log(self.cluster, pods)}",
-            f"Check the image, and the claim or Secret that {name_settings('warren:backup')} names: "
+            f"Check the image, and the claim or Secret that {name_setting('warren:backup')} names: "
             f"{suggest_kubectl(self.cluster, self.namespace, 'get events')}.",
         )

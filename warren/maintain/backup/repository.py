@@ -19,7 +19,7 @@ from warren.components.shared.document_compression import unpacked
 from warren.errors import WarrenError
 from warren.maintain.backup.times import format_time
 from warren.project.progress import Progress
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_setting, suggest_command
 
 FORMAT = 2
 """The highest of the manifests that `warren_backup.erl` writes."""
@@ -45,12 +45,12 @@ def _list_refusals() -> dict[int, tuple[str, str]]:
         11: ("the repository is locked", "Wait until the running backup ends."),
         12: (
             "the password is wrong",
-            f"Set {name_settings('warren:backup-password')} to theirs, and run "
+            f"Set {name_setting('warren:backup-password')} to theirs, and run "
             f"`{suggest_command('warren up')}`.",
         ),
         124: (
             "the storage does not answer",
-            name_settings("Check warren:backup, and the network to the storage."),
+            f"Check {name_setting('warren:backup')}, and the network to the storage.",
         ),
     }
 

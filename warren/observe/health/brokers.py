@@ -9,7 +9,7 @@ from warren.clients.agent import parse_pod_name
 from warren.components.settings.models.region import AMQPS_PORT
 from warren.observe.health.findings import Check, Finding
 from warren.project.listing import join_first
-from warren.project.suggestions import suggest_command
+from warren.project.suggestions import name_setting, suggest_command
 
 NOT_READY = "troubleshooting#a-broker-is-not-ready"
 
@@ -17,13 +17,16 @@ _ALARMS = {
     "memory": Check(
         "memory-alarm",
         "critical",
-        "Let consumers catch up, or raise broker.resources.memory.",
+        lambda _: f"Let consumers catch up, or raise {name_setting('broker.resources.memory')}.",
         "alerts#memoryalarm",
     ),
     "disk space": Check(
         "disk-alarm",
         "critical",
-        "Let consumers catch up, shorten the retention of streams, or raise broker.storage.",
+        lambda _: (
+            "Let consumers catch up, shorten the retention of streams, or raise "
+            f"{name_setting('broker.storage')}."
+        ),
         "alerts#diskalarm",
     ),
 }

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
 
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import suggest_command
 
 Severity = Literal["critical", "warning"]
 
@@ -17,7 +17,7 @@ class Check:
 
     Attributes:
         name: stable, for scripts.
-        remedy: a function if it suggests a command; it gets kubectl with the region's options.
+        remedy: a function if it names a setting or a command; it gets kubectl with the region's options.
         page: the page of the documentation, with its section: "alerts#diskalarm".
     """
 
@@ -39,7 +39,7 @@ class Finding:
     @property
     def remedy(self) -> str:
         remedy = self.check.remedy
-        return name_settings(remedy) if isinstance(remedy, str) else remedy(self.kubectl)
+        return remedy if isinstance(remedy, str) else remedy(self.kubectl)
 
     def to_json(self) -> dict[str, str]:
         """Returns the fields of the finding and of its check."""

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from warren.components.shared.json_types import JsonMapping
 from warren.observe.health.brokers import NOT_READY
 from warren.observe.health.findings import Check, Finding
-from warren.project.suggestions import suggest_command
+from warren.project.suggestions import name_setting, suggest_command
 
 Failed = Iterator[tuple[Check, str]]
 
@@ -34,11 +34,18 @@ _REPLICAS = Check(
 _ROLLOUT = Check(
     "rollout", "warning", "Wait. If it does not go on, repair the pod that is not ready.", NOT_READY
 )
-_SCHEDULED = Check("scheduling", "warning", "Add nodes, or relax broker.placement.", NOT_READY)
+_SCHEDULED = Check(
+    "scheduling",
+    "warning",
+    lambda _: f"Add nodes, or relax {name_setting('broker.placement')}.",
+    NOT_READY,
+)
 _IMAGE = Check(
     "image",
     "warning",
-    "Check the image's name, the registry and broker.image_pull_secrets.",
+    lambda _: (
+        f"Check the image's name, the registry and {name_setting('broker.image_pull_secrets')}."
+    ),
     NOT_READY,
 )
 _READY = Check("container", "warning", "Wait if it is starting. Otherwise read its log.", NOT_READY)

@@ -21,7 +21,7 @@ from warren.errors import WarrenError
 from warren.observe.health import brokers, objects
 from warren.observe.health.cookies import compare_cookie
 from warren.observe.health.findings import Check, Finding, RegionHealth
-from warren.project.suggestions import name_settings, suggest_command, suggest_kubectl
+from warren.project.suggestions import name_setting, suggest_command, suggest_kubectl
 
 KINDS = {
     "StatefulSet": "apps/v1",
@@ -68,7 +68,7 @@ _LOST = Check(
 def skip_lost_region(name: str) -> RegionHealth:
     """Returns the finding for a region in `dr.lost`, which is not contacted."""
     return RegionHealth(
-        name, [Finding(_LOST, name, name_settings("is in dr.lost, and was not checked"))]
+        name, [Finding(_LOST, name, f"is in {name_setting('dr.lost')}, and was not checked")]
     )
 
 

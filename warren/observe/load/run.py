@@ -27,7 +27,7 @@ from warren.observe.load.scratch import (
 )
 from warren.project.progress import Progress
 from warren.project.stopping import Stop
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_setting, suggest_command
 
 WAIT_SECONDS = 60
 """For the last confirms and deliveries."""
@@ -37,9 +37,10 @@ def _advise_after_failure(client: str) -> str:
     """Says what to check after the client failed, in the region or outside."""
     if client == "region":
         return f"Check the region with `{suggest_command('warren health')}`."
-    return name_settings(
-        "If it could not connect, check that this machine is in broker.service.allowed_sources. "
-        "Without --outside the client runs in the region."
+    return (
+        "If it could not connect, check that this machine is in "
+        f"{name_setting('broker.service.allowed_sources')}. Without --outside the client runs in the "
+        "region."
     )
 
 

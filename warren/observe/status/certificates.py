@@ -13,7 +13,7 @@ from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
 from warren.components.shared.names.backup import BACKUP_OBJECT_NAME
 from warren.project.certificates import parse_certificates
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import get_wording, name_setting, suggest_command
 from warren.values import mapping_at, value_at
 
 _LINKS = "rabbitmq-links"
@@ -57,13 +57,6 @@ _FILES = (
     _File("prometheus", "Secret", "warren-prometheus-tls", "tls.crt", _RENEW),
     _File("alertmanager", "Secret", "warren-alertmanager-tls", "tls.crt", _RENEW),
     _File(
-        "authentication authority",
-        "ConfigMap",
-        "rabbitmq-config",
-        "authentication-ca.crt",
-        "replace it in broker.authentication.ca, and deploy the stack",
-    ),
-    _File(
         "backup authority",
         "ConfigMap",
         BACKUP_OBJECT_NAME,
@@ -87,7 +80,14 @@ def fetch_certificates(
     Args:
         brokers: the brokers' StatefulSet.
     """
-    files = [*_FILES, *_list_users_files(brokers)]
+    authentication_ca = _File(
+        "authentication authority",
+        "ConfigMap",
+        "rabbitmq-config",
+        "authentication-ca.crt",
+        f"replace it in {name_setting('broker.authentication.ca')}, and deploy the stack",
+    )
+    files = [*_FILES, authentication_ca, *_list_users_files(brokers)]
     owners = sorted({("Secret", _LINKS), *((item.kind, item.owner) for item in files)})
     unread: list[str] = []
 
@@ -125,7 +125,10 @@ def _list_link_files(keys: Sequence[str]) -> Iterator[_File]:
         if key.endswith(".crt") and key != "ca.crt":
             yield _File(f"link {key.removesuffix('.crt')}", "Secret", _LINKS, key, _RENEW)
         elif key.endswith(".client.pem") and key != "external.client.pem":
-            remedy = f"replace the secret warren:external-{cluster}.pem, and deploy the stack"
+            place = f"the secret warren:external-{cluster}.pem"
+            if get_wording().declared_by:
+                place = "its entry of external_certificates"
+            remedy = f"replace {place}, and deploy the stack"
             yield _File(f"external {cluster}", "Secret", _LINKS, key, remedy)
         elif key.endswith(".pem"):
             remedy = f"replace it in external.{cluster}.ca, and deploy the stack"
@@ -141,11 +144,7 @@ def _assess_file(file: _File, content: str) -> CertificateStatus | None:
     first, problem = ending or certificates[0], ""
     if ending is not None:
         verb = "expired" if ending.not_after <= datetime.now(UTC) else "expires"
-        remedy = (
-            f"run {suggest_command('warren renew')}"
-            if file.remedy == _RENEW
-            else name_settings(file.remedy)
-        )
+        remedy = f"run {suggest_command('warren renew')}" if file.remedy == _RENEW else file.remedy
         subject = f" ({ending.subject})" if len(certificates) > 1 else ""
         problem = (
             f"certificate `{file.name}`{subject} {verb} on {ending.not_after:%Y-%m-%d at %H:%M} UTC: "

@@ -13,7 +13,7 @@ from warren.components.prometheus.dashboards import list_dashboards
 from warren.components.prometheus.dashboards.model import PanelKind
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.project.suggestions import name_settings
+from warren.project.suggestions import name_setting
 
 MIN_STEP_SECONDS = 15
 """Smallest step in seconds: Prometheus' scrape interval."""
@@ -65,7 +65,7 @@ def _fetch_region_metrics(
     name: str, outputs: StackOutputs[str], directory: Path, moment: float, since: int
 ) -> RegionMetrics:
     if name in outputs.lost:
-        return RegionMetrics(name, silent=name_settings("skipped, since it is in dr.lost"))
+        return RegionMetrics(name, silent=f"skipped, since it is in {name_setting('dr.lost')}")
     answers: dict[tuple[PanelKind, str], Sequence[Series]] = {}
     try:
         with open_prometheus(

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from warren.observe.status.status_model import RegionStatus, StackStatus
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_project, name_setting, suggest_command
 from warren.recover.detection.agent_reports import States
 from warren.recover.detection.synchronous import (
     SynchronousReport,
@@ -39,9 +39,9 @@ def add_synchronous_queues(
 def _add_problems(primary: RegionStatus, report: SynchronousReport, *, has_standby: bool) -> None:
     """Adds the primary's problems. `up` does not wait for a standby if all of them are in `dr.lost`."""
     problem = {
-        "off": name_settings(
-            "the stack file has dr.synchronous, but no confirm waits for a standby: run "
-            f"{suggest_command('warren up')}"
+        "off": (
+            f"the {name_project()} has {name_setting('dr.synchronous')}, but no confirm waits for a "
+            f"standby: run {suggest_command('warren up')}"
         ),
         "joining": "no standby is recorded as synchronous yet; that follows when one has caught up",
         "alone": "it confirms messages of synchronous queues without a standby, so they can be lost with it. "
@@ -54,11 +54,9 @@ def _add_problems(primary: RegionStatus, report: SynchronousReport, *, has_stand
         primary.add_lasting_problem(problem)
     if report.uncovered:
         primary.add_lasting_problem(
-            name_settings(
-                "dr.synchronous.queues matches classic queues, streams or excluded queues, whose confirms "
-                f"do not wait for a standby: {', '.join(report.uncovered)}. Leave them out of its patterns, "
-                "or use replicated quorum queues"
-            )
+            f"{name_setting('dr.synchronous.queues')} matches classic queues, streams or excluded queues, "
+            f"whose confirms do not wait for a standby: {', '.join(report.uncovered)}. Leave them out of "
+            "its patterns, or use replicated quorum queues"
         )
 
 

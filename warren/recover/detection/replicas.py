@@ -9,7 +9,7 @@ from typing import Any, cast
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.link_monitoring import REPLICATION
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.project.suggestions import name_settings
+from warren.project.suggestions import name_setting
 from warren.recover.detection.agent_reports import format_clock_time
 
 BEHIND_SECONDS = 10.0
@@ -79,10 +79,8 @@ class Replica:
         """Yields those of its gaps that waiting does not close."""
         if "streams" in self.errors:
             yield (
-                name_settings(
-                    f"streams of {source} have entries that can't be replicated: {self.errors['streams']}. "
-                    "List them in dr.exclude, or see docs/replication.md#streams"
-                )
+                f"streams of {source} have entries that can't be replicated: {self.errors['streams']}. "
+                f"List them in {name_setting('dr.exclude')}, or see docs/replication.md#streams"
             )
         if "messages" in self.errors:
             yield self.errors["messages"]

@@ -7,7 +7,7 @@ from dataclasses import dataclass, fields
 from typing import cast
 
 from warren.components.shared.json_types import JsonMapping
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection.agent_reports import States
 from warren.recover.detection.voters import parse_voter
 
@@ -92,7 +92,8 @@ def describe_synchronous_loss(*, is_proven: bool) -> str:
 
 def describe_refusal(primary: str) -> str:
     """Says what `without_standby: refuse` does, with the remedy."""
-    return name_settings(
+    return (
         f"{primary} nacks publishes to synchronous queues until a standby is back. To confirm them without "
-        f"one, write dr.synchronous.without_standby: continue, and run {suggest_command('warren up')}"
+        f"one, write {name_setting('dr.synchronous.without_standby')}: continue, and run "
+        f"{suggest_command('warren up')}"
     )

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any, cast
 
 from warren.components.shared.json_types import JsonMapping
-from warren.project.suggestions import name_settings
+from warren.project.suggestions import name_project
 from warren.recover.detection.agent_reports import States
 
 LEFT_OUT, STREAM = "left_out", "stream"
@@ -190,10 +190,8 @@ def list_notes(inventory: Inventory, source: str, standby: str) -> Iterator[str]
     purpose."""
     if left_out := [item for item in inventory.nonempty_queues if item.reason == LEFT_OUT]:
         yield (
-            name_settings(
-                f"a failover from {source} to {standby} would not carry {describe_total(left_out)}, which "
-                "the stack file leaves out"
-            )
+            f"a failover from {source} to {standby} would not carry {describe_total(left_out)}, which "
+            f"the {name_project()} leaves out"
         )
     if empty := [item for item in inventory.queues if item.is_empty and item.reason != LEFT_OUT]:
         yield (

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_project, name_setting, suggest_command
 from warren.recover.detection.agent_reports import States
 
 
@@ -114,18 +114,20 @@ def _describe_obstacle(voter: Voter, primary: str, silent: str) -> str:
         f"follows the clients. Let consumers catch up, or give the brokers more room. {by_hand}",
         "paused": f"the automatic failover is paused by {voter.paused_by}. To resume it: "
         f"{suggest_command('warren resume')}",
-        "hold_down": "the last automatic promotion is too recent for another (dr.automatic.hold_down). "
+        "hold_down": "the last automatic promotion is too recent for another "
+        f"({name_setting('dr.automatic.hold_down')}). "
         f"{by_hand}",
         "no_majority": f"there is no majority without {silent}. If they are lost, see "
         'docs/automatic-failover.md, "Without a majority"',
-        "lag": f"no standby's replica is within {voter.max_lag_seconds:g} s of it (dr.automatic.max_lag). "
+        "lag": f"no standby's replica is within {voter.max_lag_seconds:g} s of it "
+        f"({name_setting('dr.automatic.max_lag')}). "
         f"{by_hand}",
         "unsynchronized": "no standby that votes is recorded as synchronous, so each may lack confirmed "
-        f"messages (dr.synchronous). {by_hand}",
+        f"messages ({name_setting('dr.synchronous')}). {by_hand}",
         "outdated": "a standby lacks changes of the stack, and no other can be promoted. A failover by the "
-        f"stack file applies them first. {by_hand}",
+        f"{name_project()} applies them first. {by_hand}",
     }
-    return name_settings(reasons.get(voter.obstacle or "", "the election is not decided yet"))
+    return reasons.get(voter.obstacle or "", "the election is not decided yet")
 
 
 def summarize_voters(voters: Mapping[str, Voter]) -> str:

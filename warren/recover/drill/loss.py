@@ -13,7 +13,7 @@ from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.project.polling import poll
 from warren.project.progress import Progress
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection.synchronous import parse_synchronous_report
 from warren.recover.detection.voters import Voter, parse_voter, summarize_voters
 from warren.recover.drill.drill import (
@@ -44,7 +44,7 @@ def find_standby(outputs: StackOutputs[str], directory: Path) -> str:
         if region.role in ("primary", "standby") and name not in (primary, *outputs.lost):
             return name
     raise WarrenError(
-        name_settings(f"No standby could replace {primary}."), "Add one to dr.standby.", 2
+        f"No standby could replace {primary}.", f"Add one to {name_setting('dr.standby')}.", 2
     )
 
 
@@ -58,7 +58,7 @@ def require_armed_voter(outputs: StackOutputs[str], name: str, directory: Path) 
     if voter is None:
         raise WarrenError(
             f"{name} reports no automatic failover, so nothing would replace the primary.",
-            name_settings("Write dr.automatic (docs/automatic-failover.md), or leave out --lose."),
+            f"Write {name_setting('dr.automatic')} (docs/automatic-failover.md), or leave out --lose.",
             2,
         )
     is_loss_held_down = voter.suspicion is None and voter.held_down_seconds > 0

@@ -12,7 +12,7 @@ from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import LinkOutputs
 from warren.components.shared.standby_copies import COPIES_COMMANDS, import_copies_hooks
 from warren.errors import WarrenError
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import get_wording, name_setting, suggest_command
 from warren.recover.decision.readiness import Readiness, assess_replica
 from warren.recover.detection.agent_reports import States
 from warren.recover.detection.replicas import Replica, is_replicated, read_replica
@@ -152,11 +152,12 @@ def _is_protected(links: Sequence[LinkOutputs], source: str, target: str) -> boo
 def refuse_unprotected_region(links: Sequence[LinkOutputs], source: str, target: str) -> None:
     """Raises a `WarrenError` if `target` keeps no messages of `source`."""
     if not _is_protected(links, source, target):
+        shape = ", write dr.shape," if get_wording().is_stack_shaped else ""
         raise WarrenError(
             f"{target} keeps no messages of {source}, so it can't replace it.",
-            name_settings(
-                "Choose another region. To make it a standby, list it in dr.standby, write dr.shape, and "
-                f"run {suggest_command('warren up')}."
+            (
+                "Choose another region. To make it a standby, list it in "
+                f"{name_setting('dr.standby')}{shape} and run {suggest_command('warren up')}."
             ),
             2,
         )

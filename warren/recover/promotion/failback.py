@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from warren.errors import WarrenError
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection import roles
 from warren.recover.detection.revisions import list_outdated_reasons
 from warren.recover.detection.roles import Role
@@ -38,9 +38,8 @@ class Failback(Switchover):
         scope = self._build_scope(preflight.source)
         if preflight.taken is None and not scope.has_been_primary(self._read_entries()[0]):
             raise WarrenError(
-                name_settings(
-                    f"{self._to} never was primary: it is neither in dr.primary, dr.lost nor a journal."
-                ),
+                f"{self._to} never was primary: it is neither in {name_setting('dr.primary')}, "
+                f"{name_setting('dr.lost')} nor a journal.",
                 f"To make it primary instead of {preflight.source}: "
                 f"{suggest_command(f'warren switchover --to {self._to}')}.",
                 2,

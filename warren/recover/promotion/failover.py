@@ -10,7 +10,7 @@ from warren.clients.stack.region import LiveRegion, ask_regions, refuse_unknown_
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.project.polling import poll
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection import roles
 from warren.recover.detection.synchronous import assess_synchronous_standby
 from warren.recover.detection.unprotected import read_received_inventory
@@ -111,9 +111,8 @@ class Failover:
         if primary not in (self._lost, self._to):
             raise WarrenError(
                 f"{primary} is primary at epoch {epoch}, not {self._lost}. A lost standby needs no failover.",
-                name_settings(
-                    f"If {primary} is lost, use --lost {primary}. Otherwise add {self._lost} to dr.lost."
-                ),
+                f"If {primary} is lost, use --lost {primary}. Otherwise add {self._lost} to "
+                f"{name_setting('dr.lost')}.",
                 2,
             )
         if primary != self._to:

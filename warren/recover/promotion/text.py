@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from warren.project.procedure import Procedure
-from warren.project.suggestions import name_settings, suggest_command
+from warren.project.suggestions import name_project, suggest_command
 from warren.recover.detection.replicas import is_replicated
 from warren.recover.detection.roles import format_roles
 from warren.recover.detection.unprotected import suggest_protection
@@ -56,8 +56,8 @@ def _introduce_losses(procedure: FailoverProcedure) -> list[str]:
         f"It is not proven that {procedure.to} has all confirmed messages of synchronous queues."
     )
     if not synchronous.trusted:
-        doubt += name_settings(
-            " That takes a majority of voters, or a stack file with without_standby: refuse."
+        doubt += (
+            f" That takes a majority of voters, or a {name_project()} with without_standby: refuse."
         )
     return [doubt, f"Lost {until}"]
 

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from warren.components.settings.models.broker.service import OWN_PORTS, Service
 from warren.components.settings.rabbitmq.plugins import PROTOCOLS
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.pending import Pending
 
 _AWS = "service.beta.kubernetes.io/aws-load-balancer"
@@ -58,7 +59,7 @@ def validate_annotations(
         yield (
             ("service", "annotations", AWS_CERTIFICATE),
             "makes the load balancer end TLS, and brokers accept only TLS; remove it. To show clients a "
-            "certificate of your own, write broker.certificate",
+            f"certificate of your own, write {name_key('broker.certificate')}",
         )
 
 
@@ -77,7 +78,7 @@ def find_annotation_warnings(service: Service) -> Iterator[Finding]:
         yield (
             ("service", "annotations", AWS_CERTIFICATE),
             "makes the load balancer end TLS, so clients see its certificate instead of the stack's, and "
-            "can't log in by their own. Remove it, and write broker.certificate",
+            f"can't log in by their own. Remove it, and write {name_key('broker.certificate')}",
         )
 
 

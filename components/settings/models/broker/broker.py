@@ -51,6 +51,7 @@ from warren.components.settings.values import (
     parse_major_minor,
     parse_quantity,
 )
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.names.cluster import DEFAULT_CLUSTER_DOMAIN
 
 PERMIT_GLOBAL_QOS = "deprecated_features.permit.global_qos"
@@ -251,7 +252,8 @@ def _validate_storage(broker: Broker) -> Iterator[Finding]:
         yield (
             "storage",
             f"{broker.storage} is not more than the {limit} that brokers keep free by default, so the disk "
-            "alarm would never clear; raise it, or write a lower broker.configuration.disk_free_limit",
+            "alarm would never clear; raise it, or write a lower "
+            f"{name_key('broker.configuration.disk_free_limit')}",
         )
 
 
@@ -263,7 +265,7 @@ def _find_storage_warnings(broker: Broker) -> Iterator[Finding]:
             "storage",
             f"{broker.storage} leaves {room // 2**20} MiB until the disk alarm blocks publishers, which the "
             "write-ahead log may fill even if all queues are empty; raise it, or write a "
-            f"broker.configuration.disk_free_limit below {limit}",
+            f"{name_key('broker.configuration.disk_free_limit')} below {limit}",
         )
 
 
@@ -385,12 +387,13 @@ def find_missing_exchange_plugin(kind: str, broker: Broker) -> str | None:
 
 def suggest_plugin_remedy(plugin: str, broker: Broker) -> str:
     if plugin != EXCHANGE_PLUGINS[DELAYED]:
-        return "add it to broker.plugins"
+        return f"add it to {name_key('broker.plugins')}"
     if broker.is_at_least(4, 3):
         return (
             "it needs Mnesia, which RabbitMQ 4.3 and later do not have. Delay messages in a queue with "
             "message_ttl and dead_letter_exchange"
         )
     return (
-        "add it to broker.plugins, and write an image that has it, since the official one does not"
+        f"add it to {name_key('broker.plugins')}, and write an image that has it, since the official one "
+        "does not"
     )

@@ -15,6 +15,7 @@ from warren.components.settings.validation.credentials import is_credential
 from warren.components.settings.validation.model import Finding, Model, raise_findings
 from warren.components.settings.validation.suggestions import suggest_similar
 from warren.components.settings.values import Bytes, Scalar, parse_major_minor
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.pending import Pending
 
 OWN_KEYS = (
@@ -76,7 +77,7 @@ paths with a password."""
 
 _REFUSAL_REASONS = {
     "auth_backends": "warren's own users need RabbitMQ's internal backend first; write others under "
-    "broker.authentication",
+    "the brokers' `authentication`",
     "default_policies.operator": "RabbitMQ would apply it to the queues of links too; write "
     "operator_policies for each vhost under topology.vhosts",
     **dict.fromkeys(
@@ -257,8 +258,8 @@ def find_key_warnings(
         if plugin is not None and plugin not in active_plugins:
             yield (
                 ("configuration", "additional", key),
-                f"has no effect, since the plugin {plugin} is off; add it to broker.plugins, or remove the "
-                "key",
+                f"has no effect, since the plugin {plugin} is off; add it to {name_key('broker.plugins')}, "
+                "or remove the key",
             )
 
 

@@ -17,6 +17,7 @@ from warren.components.settings.values import (
     StringFormat,
     TextInput,
 )
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.pending import Pending, Unresolved
 
 _OWN_PREFIXES = ("warren/", "warren.dev/")
@@ -184,5 +185,5 @@ class Pods(Model):
                 yield (
                     ("env", key),
                     "warren sets this variable or relies on its default; remove it, and write RabbitMQ's "
-                    "settings under broker.configuration",
+                    f"settings under {name_key('broker.configuration')}",
                 )

@@ -18,6 +18,7 @@ from warren.components.settings.models.region import RegionBase
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.validation.open_ranges import shortest_prefix_length
 from warren.components.settings.values import StringFormat, parse_quantity
+from warren.components.shared.argument_names import name_key
 
 ROOM_FOR_PODS = "/16 to /20"
 
@@ -168,5 +169,5 @@ class CloudRegion(ClusterSettings, RegionBase):
                     f"{machine_type} has {has:g} {unit}, of which {ALLOCATABLE_FRACTION * has:g} are "
                     "available to a "
                     f"broker that requests {getattr(broker.resources, key)}; write a larger machine "
-                    f"type, or lower broker.resources.{key}",
+                    f"type, or lower {name_key('broker.resources', key)}",
                 )

@@ -169,7 +169,7 @@ def test_what_would_not_work_gets_a_warning(program, text):
         (
             'east = host_brokers("east", host(aws), allowed_sources=[f"10.0.{x}.0/24" for x in range(28)])'
             + LINK,
-            "write it in aws.Cluster('east'), as network.security_group_rules",
+            "write it as aws.Cluster('east')'s network.security_group_rules",
         ),
     ],
 )

@@ -2,18 +2,24 @@
 
 import pytest
 
-from warren.components.shared.argument_names import name_arguments
-
-REMEDY = "Raise warren:dr.epoch and broker.storage in the stack file, then ask amqps://broker.example.com."
+from warren.components.shared.argument_names import Wording, name_key, use_wording
 
 
 @pytest.mark.parametrize(
-    ("declared_by", "start"),
+    ("declared_by", "names"),
     [
-        (None, "Raise warren:dr.epoch and broker.storage in the stack file"),
-        ("Estate", "Raise dr.epoch and broker.storage in the program"),
-        ("RabbitMQCluster", "Raise Failover's epoch and storage in the program"),
+        (None, ["warren:dr.epoch", "broker.storage"]),
+        ("Estate", ["dr.epoch", "broker.storage"]),
+        ("RabbitMQCluster", ["Failover's epoch", "storage"]),
     ],
 )
-def test_keys_become_arguments_and_an_address_stays(declared_by, start):
-    assert name_arguments(REMEDY, declared_by) == f"{start}, then ask amqps://broker.example.com."
+def test_a_key_is_named_as_its_reader_writes_it(declared_by, names):
+    with use_wording(Wording(declared_by)):
+        assert [name_key("warren:dr.epoch"), name_key("broker.storage")] == names
+
+
+def test_only_whole_keys_at_the_start_of_a_path_are_renamed():
+    with use_wording(Wording("RabbitMQCluster", {"backup.regions.east": "backup.to"})):
+        assert name_key("backup.regions", "east", "s3") == "backup.to.s3"
+        assert name_key("backup.regions", "eastern") == "backup.regions.eastern"
+        assert name_key("topology.vhosts", "dr.east") == "topology.vhosts.dr.east"

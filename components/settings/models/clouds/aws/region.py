@@ -51,7 +51,9 @@ from warren.components.settings.models.clouds.values import (
 from warren.components.settings.models.clouds.versions import validate_kubernetes_version
 from warren.components.settings.models.region import AddressType
 from warren.components.settings.validation.model import Finding, Loc, Model, find_duplicates
+from warren.components.settings.validation.suggestions import suggest_dns
 from warren.components.settings.values import Series, StringFormat, parse_quantity
+from warren.components.shared.argument_names import name_key
 
 AwsRegionName = Annotated[
     str,
@@ -254,7 +256,7 @@ class AwsRegion(EksSettings, CloudRegion):
                     (*EXISTING, "public_subnets"),
                     "missing, and the brokers' load balancer is public; write three subnets, or add "
                     'service.beta.kubernetes.io/aws-load-balancer-internal: "true" to '
-                    "broker.service.annotations",
+                    f"{name_key('broker.service.annotations')}",
                 )
 
     def validate_firewall_rules(self, ranges: int, ports: Sequence[int]) -> Iterator[Finding]:
@@ -267,14 +269,14 @@ class AwsRegion(EksSettings, CloudRegion):
                 f"{ranges} ranges need {count_security_group_rules(ranges, len(ports))} rules in the nodes' "
                 f"security group, and its quota of {quota} allows {fit} ranges, including those of "
                 "linked regions and health checks. Merge ranges, or raise the quota and write it "
-                "as network.security_group_rules",
+                f"as {name_key('network.security_group_rules')}",
             )
 
     def find_name_server_obstacle(self, annotations: Mapping[str, str]) -> str | None:
         """The controller in EKS refuses mixed protocols (cloud-provider-aws, `checkMixedProtocol`)."""
         if is_for_load_balancer_controller(annotations):
             return None
-        return "EKS creates no load balancer with both UDP and TCP; write naming.cloud: aws"
+        return f"EKS creates no load balancer with both UDP and TCP; {suggest_dns('aws')}"
 
     def count_own_sources(self) -> int:
         """The load balancer has a host name, so kube-proxy does not shorten the way through the NAT gateways.

@@ -11,6 +11,7 @@ from warren.components.settings.models.clouds.aws.facts import (
 )
 from warren.components.settings.models.clouds.tags import TagRules
 from warren.components.settings.validation.model import Finding, prefix_findings
+from warren.components.shared.argument_names import name_key
 
 TAGS = TagRules(
     max_tags=30,
@@ -77,8 +78,8 @@ def validate_ebs_volume(
     if iops > max(most, _BASELINE_IOPS if kind == "gp3" else 0):
         yield (
             ("storage", "iops"),
-            f"{kind} allows {_IOPS_A_GIB[kind]} IOPS per GiB, so {most} for broker.storage of "
-            f"{size_gib:g}Gi; write {most} or less, or raise broker.storage",
+            f"{kind} allows {_IOPS_A_GIB[kind]} IOPS per GiB, so {most} for {name_key('broker.storage')} of "
+            f"{size_gib:g}Gi; write {most} or less, or raise {name_key('broker.storage')}",
         )
     yield from prefix_findings(
         ("storage",), validate_ebs_throughput(kind, iops, throughput, "storage.")

@@ -54,7 +54,9 @@ from warren.components.settings.validation.model import (
     Model,
     find_duplicates,
 )
+from warren.components.settings.validation.suggestions import suggest_dns
 from warren.components.settings.values import Series, TextInput
+from warren.components.shared.argument_names import name_key
 from warren.components.shared.pending import AcceptsListOutput
 
 AzureLocation = Annotated[
@@ -282,8 +284,8 @@ class AzureRegion(AksSettings, CloudRegion):
         if not self.has_new_network() or is_internal_load_balancer(annotations):
             return None
         return (
-            "the network's security group blocks port 53 from the internet; write naming.cloud: azure, "
-            "an internal load balancer in naming.service.annotations"
+            f"the network's security group blocks port 53 from the internet; {suggest_dns('azure')}, "
+            f"an internal load balancer in {name_key('naming.service.annotations')}"
         )
 
     def find_warnings(self) -> Iterator[Finding]:

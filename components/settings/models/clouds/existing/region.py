@@ -10,6 +10,7 @@ from pydantic import Field
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import CidrInputs, TextInput
+from warren.components.shared.argument_names import name_key
 
 
 class StorageClass(Model):
@@ -56,7 +57,7 @@ class ExistingRegion(RegionBase):
             yield (
                 ("broker", "resources", "cpu_limit"),
                 "limits only RabbitMQ's container, so a quota on limits.cpu would refuse the pods; to limit "
-                'the other containers too, write broker.pods.cpu_limit: "1"',
+                f'the other containers too, write {name_key("broker.pods.cpu_limit")}: "1"',
             )
 
     def count_egress_ranges(self) -> int:

@@ -14,6 +14,7 @@ from warren.components.settings.models.clouds.values import accept_output
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.region import AddressType
 from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.suggestions import suggest_dns
 from warren.components.settings.values import StringFormat
 
 
@@ -72,6 +73,6 @@ class GcpNaming(NamingBase):
                 "dnssec",
                 "a signed zone supports one address with a health check per region, and region "
                 f"'{{region}}' has {reserved_addresses}; write dnssec: false (for an existing zone, "
-                "turn DNSSEC off first), or naming.cloud: aws or azure",
+                f"turn DNSSEC off first), or {suggest_dns('aws')}, or {suggest_dns('azure')}",
             )
         return None
