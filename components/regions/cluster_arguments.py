@@ -91,7 +91,7 @@ def validate_kubernetes(
     )
     if find_provider_in_options(own, "kubernetes") not in (None, cluster.provider):
         yield "opts", "has the provider of another cluster than `kubernetes`; remove that provider"
-    if arguments.get("egress") not in (None, vars(cluster)["egress"]):
+    if arguments.get("egress") not in (None, [], vars(cluster)["egress"]):
         yield (
             "egress",
             "is that of `kubernetes`; remove it. A Cluster in your own network takes `egress`",

@@ -7,16 +7,20 @@ import warren.components as mq
 from warren.components import coredns
 
 ca = mq.CertificateAuthority("ca")
-east, west = (
-    mq.RabbitMQCluster(
+
+
+def create_brokers(name: str) -> mq.RabbitMQCluster:
+    return mq.RabbitMQCluster(
         name,
         authority=ca,
         domain="mq.example.com",
         allowed_sources=["10.0.0.0/8"],
         opts=pulumi.ResourceOptions(provider=Provider(name, context=name)),
     )
-    for name in ("east", "west")
-)
+
+
+east = create_brokers("east")
+west = create_brokers("west")
 shop = mq.VirtualHost(
     "shop",
     clusters=[east, west],

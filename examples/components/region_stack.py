@@ -9,11 +9,22 @@ from pulumi_kubernetes import Provider
 
 import warren.components as mq
 
-config, region = pulumi.Config(), pulumi.get_stack()
-peers = config.get_object("peers")
+config = pulumi.Config()
+region = pulumi.get_stack()
+
+dr = None
+if peers := config.get_object("peers"):
+    roles = config.require_object("dr")
+    dr = mq.Failover(
+        primary=roles["primary"],
+        standby=roles["standby"],
+        epoch=roles.get("epoch", 1),
+        lost=roles.get("lost", []),
+        peers=peers,
+    )
 cluster = mq.RabbitMQCluster(
     region,
-    failover=mq.Failover(**config.require_object("dr"), peers=peers) if peers else None,
+    failover=dr,
     authority=mq.CertificateAuthority(
         "ca",
         certificate=config.require("caCertificate"),

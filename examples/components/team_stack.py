@@ -6,10 +6,8 @@ from pulumi_kubernetes import Provider
 from warren.components import ClusterReference, VirtualHost
 
 references = pulumi.StackReference(pulumi.Config().require("platform")).require_output("reference")
-east, west = (
-    ClusterReference(name, references[name], provider=Provider(name, context=name))
-    for name in ("east", "west")
-)
+east = ClusterReference("east", references["east"], provider=Provider("east", context="east"))
+west = ClusterReference("west", references["west"], provider=Provider("west", context="west"))
 billing = VirtualHost(
     "billing",
     clusters=[east, west],

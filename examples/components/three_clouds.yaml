@@ -8,24 +8,22 @@ config:
   aws:skipRequestingAccountId: true
   warren:production: true
   warren:dr: { primary: use1, standby: [weu], epoch: 1 }
-  shop:aws:
-    account: "123456789012"
-    api: { authorized: [203.0.113.0/26] }
-  shop:azure:
-    subscription: 00000000-0000-4000-8000-000000000001
-    tenant: 00000000-0000-4000-8000-000000000002
-    admin_groups: [00000000-0000-4000-8000-000000000003]
-    api: { authorized: [203.0.113.0/26] }
-  shop:gcp:
-    api: { authorized: [203.0.113.0/26] }
-  shop:brokers:
-    allowed_sources: [198.51.100.0/24] # your applications
-    image: rabbitmq:4.3.6-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
-  shop:backup:
-    to: { managed: { aws: us-west-2, azure: northeurope } }
-    image: restic/restic:0.18.1@sha256:0000000000000000000000000000000000000000000000000000000000000000
-  shop:shop:
-    exchanges: { orders: { type: topic } }
-    queues: { orders.work: {}, outbox: { delivery_limit: -1, regions: [use1, weu] } }
-    bindings: [{ exchange: orders, queue: orders.work }, { exchange: orders, queue: outbox, regions: [use1, weu] }]
-    users: { shop: { role: producer }, worker: { role: consumer } }
+  shop:awsAccount: "123456789012"
+  shop:azureSubscription: 00000000-0000-4000-8000-000000000001
+  shop:azureTenant: 00000000-0000-4000-8000-000000000002
+  shop:azureAdminGroup: 00000000-0000-4000-8000-000000000003
+  # The identities that preview pull requests:
+  shop:awsReader: arn:aws:iam::123456789012:role/warren-read
+  shop:azureReader: 00000000-0000-4000-8000-000000000004
+  shop:gcpReader: warren-read@example-messaging.iam.gserviceaccount.com
+  shop:operatorRange: 203.0.113.0/26
+  shop:applicationRange: 198.51.100.0/24
+  shop:image: rabbitmq:4.3.6-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
+  shop:replicas: 3
+  shop:storage: 20Gi
+  shop:cpu: "2"
+  shop:memory: 4Gi
+  shop:diskFreeLimit: 4G
+  shop:drainTimeout: 10m
+  shop:backupSchedule: "0 * * * *"
+  shop:backupImage: restic/restic:0.18.1@sha256:0000000000000000000000000000000000000000000000000000000000000000

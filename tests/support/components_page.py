@@ -16,7 +16,7 @@ from tests.support.pages import read_blocks
 ) = read_blocks("docs/components.md", "python")
 FIRST_DEPLOYMENT, REGION_FAILOVER = read_blocks("docs/components.md", "sh")
 
-_HEAD = _ONE[: _ONE.index("east = mq.")]
+_HEAD = _ONE[: _ONE.index("east = create_brokers")]
 ONE_CLUSTER = _ONE + _CREDENTIALS
 LINKED = _HEAD + _LINKED + _CREDENTIALS
 STANDBY = _HEAD + _STANDBY + _CREDENTIALS + _DNS_AND_MONITORING

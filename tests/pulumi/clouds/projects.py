@@ -19,7 +19,7 @@ READERS = {
     "azure": "00000000-0000-4000-8000-000000000004",
     "gcp": "warren-read@example-messaging.iam.gserviceaccount.com",
 }
-"""The identities of the pipeline's previews, as the generated stack files name them."""
+"""The identities of the pipeline's previews, as the shipped stack files name them."""
 
 
 @dataclass(frozen=True)
@@ -80,11 +80,10 @@ class CloudProject(OwnStack):
     def set_cluster_arguments(self, **arguments):
         with self.edit_config() as config:
             if self.program.cloud:
-                clusters = [region["cluster"] for region in config["mq:regions"].values()]
+                for region in config["mq:regions"].values():
+                    region["cluster"].update(arguments)
             else:
-                clusters = [config[f"shop:{cloud}"] for cloud in READERS]
-            for cluster in clusters:
-                cluster.update(arguments)
+                config.update({f"shop:{key}": value for key, value in arguments.items()})
 
     def warren(self, *arguments, fails=False):
         return super().warren(*arguments, "--stack", "prod", fails=fails)
@@ -118,11 +117,17 @@ class CloudProject(OwnStack):
         shutil.copy(EXAMPLES / "three_clouds.yaml", self._stack_file)
         (self.directory / "Pulumi.dev.yaml").unlink()
         with self.edit_config() as config:
-            config["shop:brokers"] |= BROKER | {"allowed_sources": [applications]}
+            config["shop:applicationRange"] = applications
+            config["shop:image"] = BROKER["image"]
+            config["shop:replicas"] = BROKER["replicas"]
+            config["shop:storage"] = BROKER["storage"]
+            config["shop:cpu"] = BROKER["resources"]["cpu_request"]
+            config["shop:memory"] = BROKER["resources"]["memory"]
+            config["shop:diskFreeLimit"] = BROKER["configuration"]["disk_free_limit"]
+            config["shop:drainTimeout"] = BROKER["drain_timeout"]
+            config["shop:backupImage"] = "lab.local/restic:1"
             # The buckets store nothing, so no backup may start and look for them.
-            config["shop:backup"] |= {"schedule": None, "image": "lab.local/restic:1"}
-            for cloud, reader in READERS.items():
-                config[f"shop:{cloud}"]["readers"] = [reader]
+            del config["shop:backupSchedule"]
         self._create_stack()
         self.pulumi("config", "set", "--secret", "key", "the key of the backups")
         self.pulumi("config", "set", "--secret", "partnerPassword", partner.PASSWORD)

@@ -14,8 +14,8 @@ from warren.setup.new_project.files import Files
 
 _TEMPLATE = Path(__file__).parent / "template" / "components"
 _HEADING = """\
-# __main__.py passes these to the components: mq:brokers and a region's `brokers` to RabbitMQCluster, and its
-# `cluster` to clusters.py. Write your own accounts, address ranges and digests in place of any sample's.
+# stack_config.py and clusters.py list the keys that the program passes to the components.
+# Write your own accounts, address ranges and digests in place of any sample's.
 """
 
 
@@ -25,6 +25,7 @@ def use_components(files: Files, cloud: str) -> Files:
         **files,
         **{name: _convert_stack_file(files[name]) for name in stacks},
         "__main__.py": (_TEMPLATE / "__main__.py").read_bytes(),
+        "stack_config.py": (_TEMPLATE / "stack_config.py").read_bytes(),
         "clusters.py": (
             _TEMPLATE / f"{'clusters' if cloud == 'existing' else cloud}.py"
         ).read_bytes(),

@@ -95,7 +95,17 @@ def test_the_example_has_two_classes_on_its_own_provider(cloud, preview):
     assert fast["provisioner"] == plan(cloud, True).find_one("StorageClass").inputs["provisioner"]
     economy = recording.find_one(CLASS, "economy").inputs
     assert all(economy["parameters"].values())
-    assert (economy["reclaimPolicy"], fast["reclaimPolicy"]) == ("Delete", "Retain")
+    assert economy["reclaimPolicy"] == fast["reclaimPolicy"] == "Retain"
+
+
+@pytest.mark.parametrize("cloud", ["aws", "azure", "gcp"])
+def test_a_class_without_a_key_has_no_empty_parameter_and_may_delete_volumes(cloud):
+    recording = run(
+        lambda: import_components(cloud).StorageClass("economy", reclaim="Delete")
+    ).recording
+    economy = recording.find_one(CLASS, "economy").inputs
+    assert all(economy["parameters"].values())
+    assert economy["reclaimPolicy"] == "Delete"
 
 
 @everywhere

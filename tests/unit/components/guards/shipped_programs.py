@@ -61,6 +61,9 @@ class Program:
     def accept_losses(self, losses):
         if "warren:regions" in self.config:
             return replace(self, config=self.config | {"warren:accept_loss": losses})
+        if "mq:brokers" in self.config:
+            brokers = self.config["mq:brokers"] | {"accept_loss": losses}
+            return replace(self, config=self.config | {"mq:brokers": brokers})
         tree = ast.parse(self.files[MAIN])
         for call in self._list_calls(tree):
             if ast.unparse(call.func).endswith(("RabbitMQCluster", "Estate")):

@@ -64,11 +64,7 @@ def list_broken_rules(project):
 
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_each_program_of_the_docs_can_be_planned_without_its_secrets(name, tmp_path):
-    broken = list_broken_rules(write_project(tmp_path, name))
-    if name.startswith("storage_classes"):
-        # These classes are for a cluster of the user's, whose key the examples do not know.
-        assert broken.pop("storage-class-encrypted")
-    assert broken == {}
+    assert list_broken_rules(write_project(tmp_path, name)) == {}
 
 
 def test_an_estates_production_turns_the_policies_on(tmp_path):

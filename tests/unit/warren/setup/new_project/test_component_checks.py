@@ -1,12 +1,16 @@
 """The checks of the runner, the state's key and the samples' digests cover programs of components."""
 
+import runpy
 import sys
+from dataclasses import asdict
 
+import pulumi
 import pytest
 import yaml
 
-from tests.support.new_projects import replace_text, write_new_project
+from tests.support.new_projects import change_config, replace_text, write_new_project
 from warren import testing
+from warren.components import RabbitMQCluster
 from warren.components.guards import sample_values
 from warren.components.settings import SettingsError
 from warren.components.state.deployed import DeployedState
@@ -76,3 +80,16 @@ def test_stack_with_brokers_is_only_warned_of_each_digest(tmp_path, monkeypatch,
     run_as_by_pulumi(monkeypatch, write_new_project(tmp_path), [urn])
     for place in ("Cluster('west'): image", "Dns('names'): image", "prometheus.image"):
         assert f"{place}: has the sample's digest" in caplog.text
+
+
+def test_a_key_that_the_program_does_not_pass_on_is_refused(tmp_path, monkeypatch):
+    change_config(write_new_project(tmp_path), "mq:brokers", replica=5)
+    with pytest.raises(pulumi.RunError, match=r"mq:brokers.*'replica'.*stack_config\.py"):
+        run_as_by_pulumi(monkeypatch, tmp_path)
+
+
+def test_the_templates_defaults_are_those_of_the_class(tmp_path):
+    brokers = runpy.run_path(write_new_project(tmp_path) / "stack_config.py")["Brokers"]
+    required = {"domain": "mq.example.com", "service": {"allowed_sources": ["10.0.0.0/8"]}}
+    spelled_out = RabbitMQCluster.ARGUMENTS(**asdict(brokers(**required)))
+    assert spelled_out.model_dump() == RabbitMQCluster.ARGUMENTS(**required).model_dump()
