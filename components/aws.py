@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, ClassVar, Unpack
+from typing import ClassVar, Unpack
 
 import pulumi
 
@@ -23,9 +23,7 @@ from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.aws import AwsNaming
 from warren.components.settings.validation.model import Model
-
-if TYPE_CHECKING:
-    from warren.components.types import AwsDnsKeywords
+from warren.components.types import AwsDnsKeywords
 
 __all__ = ["Cluster", "Dns", "StorageClass"]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
-from typing import TYPE_CHECKING, ClassVar, Unpack
+from typing import ClassVar, Unpack
 
 import pulumi
 
@@ -24,9 +24,7 @@ from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.azure import AzureNaming
 from warren.components.settings.validation.model import Model
-
-if TYPE_CHECKING:
-    from warren.components.types import AzureDnsKeywords
+from warren.components.types import AzureDnsKeywords
 
 __all__ = ["Cluster", "Dns", "StorageClass"]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack
+from typing import Any, ClassVar, Unpack
 
 import pulumi
 
@@ -54,9 +54,7 @@ from warren.components.state.resources import ESTATE
 from warren.components.topology import Users, UsersArgs
 from warren.components.topology.declared import DECLARED, Declared
 from warren.components.topology.given_passwords import check_passwords
-
-if TYPE_CHECKING:
-    from warren.components.types import EstateKeywords
+from warren.components.types import EstateKeywords
 
 __all__ = ["Estate", "EstateArgs", "build_context"]
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack
+from typing import Any, ClassVar, Unpack
 
 import pulumi
 
@@ -17,9 +17,7 @@ from warren.components.settings.models.arguments import ExternalBrokerArguments
 from warren.components.settings.models.external import External
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.shared.argument_names import Wording, use_wording
-
-if TYPE_CHECKING:
-    from warren.components.types import ExternalBrokerKeywords
+from warren.components.types import ExternalBrokerKeywords
 
 
 class ExternalBroker:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
+from typing import Any, ClassVar, Unpack, cast
 
 import pulumi
 
@@ -39,11 +39,8 @@ from warren.components.state.identity import claim_identity
 from warren.components.state.resources import OWNED_DEFINITIONS
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.owner_revision import build_link_revision
+from warren.components.types import FederationLinkKeywords, ShovelLinkKeywords
 from warren.components.virtual_host import VirtualHost
-
-if TYPE_CHECKING:
-    from warren.components.types import FederationLinkKeywords, ShovelLinkKeywords
-
 
 _KEY_NAMES = {
     "topology.users.": "the VirtualHost's users.",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, ClassVar, Unpack
+from typing import ClassVar, Unpack
 
 import pulumi
 
@@ -21,10 +21,8 @@ from warren.components.settings.keywords.validation import refuse_arguments, val
 from warren.components.settings.models.arguments import MonitoringArguments
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.state.claims import get_declarations
+from warren.components.types import MonitoringKeywords
 from warren.components.virtual_host import VirtualHost
-
-if TYPE_CHECKING:
-    from warren.components.types import MonitoringKeywords
 
 
 class Monitoring(pulumi.ComponentResource):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
+from typing import Any, ClassVar, Unpack, cast
 
 import pulumi
 
@@ -63,9 +63,7 @@ from warren.components.state.identity import claim_identity
 from warren.components.state.namespaces import claim_namespace
 from warren.components.state.resources import CLUSTER, CONFIG_MAP, NAMESPACE, REGION
 from warren.components.topology import Users, UsersArgs
-
-if TYPE_CHECKING:
-    from warren.components.types import RabbitMQClusterKeywords
+from warren.components.types import RabbitMQClusterKeywords
 
 
 class RabbitMQCluster(RegionComponent):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
+from typing import Any, ClassVar, Unpack, cast
 
 import pulumi
 
@@ -48,6 +48,7 @@ from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsA
 from warren.components.topology.owner_revision import build_vhost_revision
 from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
 from warren.components.topology.users import Users, UsersArgs
+from warren.components.types import VirtualHostKeywords
 from warren.components.vhosts.arguments import (
     Cluster,
     find_unreplicated,
@@ -57,10 +58,6 @@ from warren.components.vhosts.arguments import (
     validate_clusters,
     validate_users,
 )
-
-if TYPE_CHECKING:
-    from warren.components.types import VirtualHostKeywords
-
 
 _TYPE = "warren:index:VirtualHost"
 _CONVERSION = "convert_classic_queues"

@@ -22,10 +22,15 @@ def render_key_rows(model: Json, page: str = "") -> Iterator[str]:
         if field.get("deprecated"):
             continue
         default = "**required**" if key in required else _format_default(field)
-        meaning = " ".join(str(field.get("description", "")).split())
-        if not meaning and "const" in field:
-            meaning = "Says which kind this is; the other keys depend on it."
-        yield format_row(f"`{key}`", _format_type(field, page), default, meaning)
+        yield format_row(f"`{key}`", _format_type(field, page), default, describe_key(field))
+
+
+def describe_key(field: Json) -> str:
+    """Returns a key's meaning as one line."""
+    meaning = " ".join(str(field.get("description", "")).split())
+    if not meaning and "const" in field:
+        return "Says which kind this is; the other keys depend on it."
+    return meaning
 
 
 def format_row(*cells: str) -> str:

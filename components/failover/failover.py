@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack, cast
+from typing import Any, ClassVar, Self, Unpack, cast
 
 import pulumi
 
@@ -27,9 +27,7 @@ from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.state.claims import get_declarations
 from warren.components.state.failover import declare_roles
-
-if TYPE_CHECKING:
-    from warren.components.types import FailoverKeywords
+from warren.components.types import FailoverKeywords
 
 SHAPE = {"shape": "active-passive", "replicate": "queues", "fence": True}
 """The keys of `dr` that every `Failover` has."""
@@ -50,8 +48,9 @@ class Failover:
 
         dr = Failover(primary="east", standby=["west"], epoch=1)
         ca = CertificateAuthority("ca")
-        east = RabbitMQCluster("east", failover=dr, authority=ca, opts=on_east, **common)
-        west = RabbitMQCluster("west", failover=dr, authority=ca, opts=on_west, **common)
+        ranges = ["10.0.0.0/8"]
+        east = RabbitMQCluster("east", failover=dr, authority=ca, allowed_sources=ranges, opts=on_east)
+        west = RabbitMQCluster("west", failover=dr, authority=ca, allowed_sources=ranges, opts=on_west)
 
     Raises:
         ArgumentError: the arguments are wrong, or the program ends without a member that is not in `peers`.

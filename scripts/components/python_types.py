@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import json
 import keyword
+import re
 import textwrap
+from graphlib import TopologicalSorter
 
 from scripts.components.catalog import (
     Json,
@@ -12,16 +14,14 @@ from scripts.components.catalog import (
     list_choices,
     read_model_name,
 )
-from scripts.tables import read_map_values
+from scripts.tables import describe_key, read_map_values
 from warren.components.shared.pending import SCHEMA_KEY
 
 _HEAD = '''\
 # Generated from the settings' models by `python -m scripts.schema --write`. Do not edit.
-"""The types of the components' keyword arguments. docs/configuration.md explains each key."""
+"""The types of the components' keyword arguments, with the meaning and the default of each key."""
 
 # fmt: off
-
-from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from typing import Literal, Required, TypedDict
@@ -46,37 +46,61 @@ def name_keywords(component: str) -> str:
 
 def render_python_types() -> str:
     components, models = describe_components()
-    parts = [_render_class(name_keywords(one.name), one.settings) for one in components]
-    parts += [_render_class(f"{name}Args", model) for name, model in sorted(models.items())]
+    # With postponed annotations, a TypedDict would not know its required keys at run time.
+    used_models = {name: _list_used_models(models[name]) for name in sorted(models)}
+    order = TopologicalSorter(used_models).static_order()
+    parts = [_render_class(f"{name}Args", models[name]) for name in order]
+    parts += [_render_class(name_keywords(item.name), item.settings) for item in components]
     return "\n\n".join([_HEAD, *parts])
 
 
+def _list_used_models(model: Json) -> list[str]:
+    return re.findall(r'"#/\$defs/(\w+)"', json.dumps(model))
+
+
 def _render_class(name: str, model: Json) -> str:
-    owner = name.removesuffix("Args")
-    fields = {
-        key: f"Required[{_render_type(field)}]"
-        if (key in model.get("required", ()) and (owner, key) not in _OPTIONAL)
-        else _render_type(field)
-        for key, field in model["properties"].items()
-    }
-    if any(keyword.iskeyword(key) or not key.isidentifier() for key in fields):
-        entries = "".join(f'    "{key}": {_quote_type(kind)},\n' for key, kind in fields.items())
-        return f'{name} = TypedDict("{name}", {{\n{entries}}}, total=False)\n'
-    summary = " ".join(str(model["description"]).partition("\n\n")[0].split())
-    docstring = textwrap.fill(
-        f'"""{summary}"""', 104, initial_indent=" " * 4, subsequent_indent=" " * 4
-    )
-    lines = "".join(f"    {key}: {kind}\n" for key, kind in fields.items())
-    return f"class {name}(TypedDict, total=False):\n{docstring}\n\n{lines}"
+    """A key such as `from` can't be an attribute. It comes from a base, and the class's text explains it."""
+    paragraphs = [str(model["description"]).partition("\n\n")[0]]
+    attributes: list[str] = []
+    inherited: list[str] = []
+    for key, field in model["properties"].items():
+        is_required = key in model.get("required", ())
+        kind = _render_type(field)
+        if is_required and (name.removesuffix("Args"), key) not in _OPTIONAL:
+            kind = f"Required[{kind}]"
+        text = describe_key(field)
+        if not is_required:
+            text += _describe_default(field)
+        if keyword.iskeyword(key):
+            inherited.append(f'"{key}": {kind}')
+            paragraphs.append(f"`{key}`: {text}")
+        else:
+            attributes.append(f"    {key}: {kind}\n{_render_docstring([text])}")
+    body = "\n".join([_render_docstring(paragraphs), *attributes])
+    if not inherited:
+        return f"class {name}(TypedDict, total=False):\n{body}"
+    base = f'_{name} = TypedDict("_{name}", {{{", ".join(inherited)}}}, total=False)'
+    return f"{base}\n\n\nclass {name}(_{name}, total=False):\n{body}"
 
 
-def _quote_type(kind: str) -> str:
-    """Returns a type as an expression that may name classes which are defined later."""
-    inner = (
-        kind.removeprefix("Required[").removesuffix("]") if kind.startswith("Required[") else kind
-    )
-    quoted = repr(inner) if "Args" in inner else inner
-    return quoted if inner == kind else f"Required[{quoted}]"
+def _describe_default(field: Json) -> str:
+    if "default" in field:
+        return f" Default: `{_render_value(field['default'])}`."
+    return " Each of its keys has its own default." if "$ref" in field else " Default: empty."
+
+
+def _render_docstring(paragraphs: list[str]) -> str:
+    indent = " " * 4
+    wrapped = [
+        "\n".join(
+            textwrap.wrap(
+                " ".join(text.split()), 100, break_long_words=False, break_on_hyphens=False
+            )
+        )
+        for text in paragraphs
+    ]
+    text = "\n\n".join(wrapped).replace("\\", "\\\\")
+    return textwrap.indent(f'"""{text}"""\n', indent)
 
 
 def _render_type(field: Json) -> str:

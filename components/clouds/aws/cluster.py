@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Unpack, cast
+from typing import Any, ClassVar, NamedTuple, Unpack, cast
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -47,9 +47,7 @@ from warren.components.shared.inputs import (
 )
 from warren.components.shared.pending import Pending
 from warren.components.shared.providers import find_provider_in_options
-
-if TYPE_CHECKING:
-    from warren.components.types import AwsClusterKeywords
+from warren.components.types import AwsClusterKeywords
 
 
 class EksParts(NamedTuple):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, ClassVar, Unpack
+from typing import ClassVar, Unpack
 
 import pulumi
 
@@ -18,9 +18,7 @@ from warren.components.settings.models.clouds.aws.rules import TAGS
 from warren.components.settings.models.clouds.tags import OWN_TAGS
 from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import join_tags
-
-if TYPE_CHECKING:
-    from warren.components.types import AwsStorageClassKeywords
+from warren.components.types import AwsStorageClassKeywords
 
 TAG_PARAMETERS = tuple(
     f"tagSpecification_{number + 1}" for number in range(len(OWN_TAGS) + TAGS.max_tags)

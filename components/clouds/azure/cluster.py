@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack
+from typing import Any, ClassVar, Unpack
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -59,9 +59,7 @@ from warren.components.shared.pending import is_placeholder
 from warren.components.shared.providers import find_provider_in_options
 from warren.components.state.claims import get_declarations
 from warren.components.state.later_lines import GrowingList
-
-if TYPE_CHECKING:
-    from warren.components.types import AzureClusterKeywords
+from warren.components.types import AzureClusterKeywords
 
 
 class Cluster(ManagedCluster):

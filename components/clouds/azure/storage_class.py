@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, ClassVar, Unpack
+from typing import ClassVar, Unpack
 
 import pulumi
 
@@ -16,9 +16,7 @@ from warren.components.settings.models.clouds.azure.arguments import AzureStorag
 from warren.components.settings.models.clouds.azure.region import AzureDisks, AzureRegion
 from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import join_tags
-
-if TYPE_CHECKING:
-    from warren.components.types import AzureStorageClassKeywords
+from warren.components.types import AzureStorageClassKeywords
 
 TAG_PARAMETERS = ("tags",)
 """The parameters that can hold tags."""

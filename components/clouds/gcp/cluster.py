@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Unpack, cast
+from typing import Any, ClassVar, NamedTuple, Unpack, cast
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -50,10 +50,7 @@ from warren.components.shared.inputs import (
     derive_setting,
 )
 from warren.components.shared.providers import find_provider_in_options
-
-if TYPE_CHECKING:
-    from warren.components.types import GcpClusterKeywords
-
+from warren.components.types import GcpClusterKeywords
 
 BUCKET_LIMIT = 90
 """The longest name of a log bucket (100), less room for a suffix."""

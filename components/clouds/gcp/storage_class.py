@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, ClassVar, Unpack
+from typing import ClassVar, Unpack
 
 import pulumi
 
@@ -16,9 +16,7 @@ from warren.components.settings.models.clouds.gcp.arguments import GcpStorageCla
 from warren.components.settings.models.clouds.gcp.region import GcpStorage
 from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import join_tags
-
-if TYPE_CHECKING:
-    from warren.components.types import GcpStorageClassKeywords
+from warren.components.types import GcpStorageClassKeywords
 
 TAG_PARAMETERS = ("labels",)
 """The parameters that can hold tags."""

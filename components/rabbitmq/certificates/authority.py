@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, ClassVar, Unpack
+from typing import ClassVar, Unpack
 
 import pulumi
 import pulumi_tls as tls
@@ -24,9 +24,7 @@ from warren.components.state.authorities import read_common_name
 from warren.components.state.failover import get_outage
 from warren.components.state.identity import Identity, claim_identity, wants_safeguard
 from warren.components.state.resources import AUTHORITY, OWN_AUTHORITY, ROOT_CERTIFICATE
-
-if TYPE_CHECKING:
-    from warren.components.types import CertificateAuthorityKeywords
+from warren.components.types import CertificateAuthorityKeywords
 
 
 @dataclass(frozen=True)

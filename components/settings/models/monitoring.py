@@ -154,7 +154,7 @@ class Alertmanager(Model):
         default="1Gi", description="Size of the volume, for silences and the notification log."
     )
     resources: MonitoringResources = Field(
-        default_factory=lambda: MonitoringResources(memory="128Mi"), description="CPU and memory."
+        default=MonitoringResources(memory="128Mi"), description="CPU and memory."
     )
 
 

@@ -74,7 +74,7 @@ class Receiver(Model):
         "pagerduty: any service with PagerDuty's Events API v2."
     )
     severities: list[Literal["critical", "warning", "none"]] = Field(
-        default_factory=lambda: ["critical", "warning"],
+        default=["critical", "warning"],
         min_length=1,
         description="Severities of the alerts that it gets. none is the severity of the alert that always "
         "fires, for a dead man's switch.",

@@ -127,7 +127,7 @@ class Lab(Model):
         min_length=1, description="Regions to start. Their contexts are lab-<region>."
     )
     rabbitmq: list[Literal["4.3", "4.2", "4.0", "3.10"]] = Field(
-        default_factory=lambda: ["4.3"],
+        default=["4.3"],
         min_length=1,
         description="RabbitMQ series to build images for, as lab.local/rabbitmq:<series>.",
     )

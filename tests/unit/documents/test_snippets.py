@@ -79,7 +79,6 @@ root_pem, secret = config.require("root"), "a password"
 mine = my_provider = east_provider = pulumi_kubernetes.Provider("mine", context="east")
 west_provider = pulumi_kubernetes.Provider("theirs", context="west")
 on_east, on_west = (ResourceOptions(provider=one) for one in (east_provider, west_provider))
-common = {"allowed_sources": ["10.0.0.0/8"]}
 """
 CLUSTERS = """
 ca = CertificateAuthority("shared")

@@ -17,7 +17,9 @@ from packaging.requirements import Requirement
 
 from tests.releases.keeping import KEPT
 from tests.support.example_programs import list_examples
+from tests.support.new_projects import replace_text
 from tests.support.samples import mark_others_as_soak
+from tests.unit.installing.editor import open_in_editor
 from warren.components import __version__
 
 ROOT = Path(__file__).parents[3]
@@ -198,6 +200,32 @@ def test_the_example_programs_run_from_the_wheel(python, tmp_path):
     counts = ran(python, "-c", script, cwd=tmp_path).split()
     assert len(counts) == len(list_examples(ROOT / "examples" / "components"))
     assert all(map(int, counts))
+
+
+def test_pyright_finds_a_misspelt_nested_key_in_the_showcase_and_in_a_new_project(python, tmp_path):
+    options = ("--region", "east=kind-east", "--allow", "203.0.113.0/24", "--kubeconfig", "none")
+    ran(python, "-m", "warren", "init", "--components", *options, cwd=tmp_path)
+    shutil.copy(ROOT / "examples/components/three_clouds.py", tmp_path)
+    replace_text(tmp_path / "three_clouds.py", '"cpu_request"', '"cpu_requets"')
+    replace_text(tmp_path / "__main__.py", '"max_length"', '"max_lenght"')
+    (tmp_path / "pyrightconfig.json").write_text('{"typeCheckingMode": "standard"}', "utf-8")
+    pyright = (sys.executable, "-m", "basedpyright", "--outputjson", "--pythonpath", python)
+    report = json.loads(run(*pyright, "__main__.py", "three_clouds.py", cwd=tmp_path).stdout)
+    in_project, in_showcase = sorted(report["generalDiagnostics"], key=lambda item: item["file"])
+    assert '"max_lenght" is an undefined item' in in_project["message"]
+    assert '"cpu_requets" is an undefined item' in in_showcase["message"]
+
+
+def test_an_editor_explains_an_argument_and_its_keys(python, tmp_path):
+    program = (
+        "import warren.components as mq\n"
+        'mq.RabbitMQCluster("east", replicas=3, placement={"host": "required"})'
+    )
+    with open_in_editor(python, tmp_path, program) as editor:
+        host = editor.read_hover('{"ho')
+        assert "never puts two brokers on one node" in host
+        assert 'Default: `"required"`' in host
+        assert "Number of brokers" in editor.read_hover("repl")
 
 
 def test_a_cloud_without_its_sdk_names_the_extra(python, tmp_path):

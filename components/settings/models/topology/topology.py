@@ -50,6 +50,9 @@ class Topology(Model):
             "consumer": User(role="consumer"),
         },
         description="By name. The users admin and monitoring always exist.",
+        json_schema_extra={
+            "default": {"producer": {"role": "producer"}, "consumer": {"role": "consumer"}}
+        },
     )
     # Generations only count upwards; the maximum catches a mistyped one.
     password_generations: dict[ObjectName, Annotated[int, Field(ge=1, le=9999)]] = Field(

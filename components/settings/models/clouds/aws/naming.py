@@ -61,7 +61,7 @@ class AwsNaming(NamingBase):
     ) = Field(default=None, description="ID of an existing zone; a new one by default.")
 
     source_regions: Annotated[list[CheckerRegion], Field(min_length=3)] = Field(
-        default_factory=lambda: ["us-east-1", "eu-west-1", "ap-southeast-1"],
+        default=["us-east-1", "eu-west-1", "ap-southeast-1"],
         description="Regions of Route 53's health checkers, three or more. Each adds two address ranges "
         "that every region's load balancer allows.",
     )

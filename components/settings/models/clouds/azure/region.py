@@ -114,7 +114,7 @@ class AzureNetwork(AksNetwork):
     """Address ranges of an Azure region."""
 
     public_ports: Ports = Field(
-        default_factory=lambda: [AMQPS_PORT, PRIMARY_PORT],
+        default=[AMQPS_PORT, PRIMARY_PORT],
         description="TCP ports that the network security group opens to the internet: AMQPS, the page "
         "/primary, and 443 if you have a management Ingress.",
     )

@@ -43,7 +43,7 @@ class GcpNaming(NamingBase):
         "health check per region, and a region on AWS has three.",
     )
     source_regions: Annotated[list[GcpRegionName], Field(min_length=3, max_length=3)] = Field(
-        default_factory=lambda: ["us-central1", "europe-west1", "asia-east1"],
+        default=["us-central1", "europe-west1", "asia-east1"],
         description="The three regions of Cloud DNS' health checkers.",
     )
     tags: Tags = Field(default_factory=dict, description="Your labels for a new zone.")
