@@ -5,7 +5,7 @@
 # Accounts, subscriptions, projects, groups and address ranges stand for yours; 203.0.113.0/26 are the
 # operators' and runners' addresses, 198.51.100.0/24 the clients'. docs/clouds.md leads from empty
 # accounts to the first `pulumi up`.
-# About $2,450 a month idle, and $3,450 at 1,000 messages a second (prices of 2025: docs/clouds.md#costs).
+# The cloud bills for this stack even while it is idle: docs/clouds.md#costs
 # Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made. Like the
 # state's bucket it is in none of the stack's regions: a failover by this file needs both.
 secretsprovider: awskms://alias/warren-prod-state?region=us-west-2

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/warren.schema.json
 # One cloud, two regions: Virginia is primary, Ireland stands by. A third region would be one more block.
-# About $1,450 a month idle, and $2,000 at 1,000 messages a second (prices of 2025: docs/clouds.md#costs).
+# The cloud bills for this stack even while it is idle: docs/clouds.md#costs
 # Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made.
 secretsprovider: awskms://alias/warren-state?region=us-west-2
 config:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schema/warren.schema.json
 # Payments that may be away for less than an hour a year: three regions of one cloud, five brokers each, a fence, and
 # two standbys, so that a second loss is survived as the first one is. README.md has the numbers.
-# About $4,000 a month idle, and $4,900 at 1,000 messages a second (prices of 2025: docs/clouds.md#costs).
+# The cloud bills for this stack even while it is idle: docs/clouds.md#costs
 # Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made.
 secretsprovider: awskms://alias/warren-state?region=eu-west-3
 config:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/warren.schema.json
 # A shop's orders on Azure: West Europe takes them, North Europe stands by and is fenced off until it takes over.
-# About $1,950 a month idle, and $2,150 at 1,000 messages a second (prices of 2025: docs/clouds.md#costs).
+# The cloud bills for this stack even while it is idle: docs/clouds.md#costs
 # Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made.
 secretsprovider: azurekeyvault://warren-state.vault.azure.net/keys/warren
 config:

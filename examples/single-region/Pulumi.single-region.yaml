@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schema/warren.schema.json
 # One region on Google Cloud, for a service that can wait for a region to come back. Three brokers over
 # three zones survive the loss of any one zone; nothing survives the loss of the region.
-# About $600 a month idle, and $700 at 1,000 messages a second (prices of 2025: docs/clouds.md#costs).
+# The cloud bills for this stack even while it is idle: docs/clouds.md#costs
 config:
   pulumi:disable-default-providers: [gcp, kubernetes]
   warren:domain: mq.example.com

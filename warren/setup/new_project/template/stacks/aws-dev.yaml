@@ -1,4 +1,4 @@
-# About $650 a month idle, and $850 at 1,000 messages a second (prices of 2025: warren docs clouds).
+# The cloud bills for this stack even while it is idle: warren docs clouds
 config:
   pulumi:disable-default-providers: [aws, kubernetes]
   warren:regions:

@@ -1,4 +1,4 @@
-# About $1,400 a month idle, and $1,900 at 1,000 messages a second (prices of 2025: warren docs clouds).
+# The cloud bills for this stack even while it is idle: warren docs clouds
 # Encrypts the state's secrets. Keep this key, like the state, outside the stack's regions.
 secretsprovider: awskms://alias/warren-prod-state?region=ca-central-1
 config:

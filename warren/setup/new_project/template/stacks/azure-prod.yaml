@@ -1,4 +1,4 @@
-# About $1,750 a month idle, and $1,950 at 1,000 messages a second (prices of 2025: warren docs clouds).
+# The cloud bills for this stack even while it is idle: warren docs clouds
 # Encrypts the state's secrets. Keep this key, like the state, outside the stack's regions.
 secretsprovider: azurekeyvault://example-state.vault.azure.net/keys/warren-prod
 config:

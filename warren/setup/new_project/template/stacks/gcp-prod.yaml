@@ -1,4 +1,4 @@
-# About $1,250 a month idle, and $1,600 at 1,000 messages a second (prices of 2025: warren docs clouds).
+# The cloud bills for this stack even while it is idle: warren docs clouds
 # Encrypts the state's secrets. Keep this key, like the state, outside the stack's regions.
 secretsprovider: gcpkms://projects/example-messaging/locations/us-central1/keyRings/state/cryptoKeys/warren-prod
 config:
