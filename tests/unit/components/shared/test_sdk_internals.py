@@ -34,12 +34,14 @@ def probe_during(call, probe):
 @pytest.mark.parametrize("name", ["register_resource_transform", "register_invoke_transform"])
 def test_the_registration_of_a_transform_is_noticed(name, monkeypatch):
     monkeypatch.setattr(pulumi.runtime.stack, "monitor_supports_feature", lambda _: True)
+    # Mocks have no engine that could call a transform.
+    monkeypatch.setattr(
+        pulumi.runtime.stack, "_get_callbacks", mock.AsyncMock(return_value=mock.Mock())
+    )
 
     def register():
         RandomPassword("earlier", length=8)
-        # Mocks have no server for callbacks, which the SDK asks for after it has waited.
-        with pytest.raises(Exception, match="No callback server"):
-            getattr(pulumi.runtime, name)(lambda _: None)
+        getattr(pulumi.runtime, name)(lambda _: None)
 
     assert probe_during(register, sdk.is_registering_transform) == [False, True]
 
