@@ -26,6 +26,8 @@ from warren.observe.health.redaction import Redactor, extract_secrets
 from warren.observe.health.survey import HealthSurvey
 from warren.project.progress import Progress
 
+_INSTANCE = "app.kubernetes.io/instance"
+
 LOG_LINES = 2000
 """The last ones of each container."""
 
@@ -109,7 +111,8 @@ def _collect_region(survey: HealthSurvey) -> _RegionFiles:
     found = _RegionFiles(
         secrets=[text for entries in data.values() for text in extract_secrets(entries)]
     )
-    names = [f"{name}/{key}" for name, entries in data.items() for key in entries]
+    own = [secret["metadata"]["name"] for secret in _select_own(survey, secrets)]
+    names = [f"{name}/{key}" for name in own for key in data[name]]
     found.files[f"{survey.name}/kubernetes/secret-names.json"] = names
     for name, read in (
         *_list_kubernetes_sources(survey),
@@ -126,19 +129,44 @@ def _collect_region(survey: HealthSurvey) -> _RegionFiles:
 Sources = Iterator[tuple[str, Callable[[], Any]]]
 
 
+def _select_own(survey: HealthSurvey, items: Sequence[JsonMapping]) -> list[JsonMapping]:
+    """Leaves out the objects that other teams have in the region's namespace."""
+    return [
+        item
+        for item in items
+        if "namespace" not in item["metadata"]
+        or item["metadata"].get("labels", {}).get(_INSTANCE) == survey.cluster_name
+    ]
+
+
+def _list_own_events(survey: HealthSurvey) -> list[JsonMapping]:
+    own = {
+        (kind, item["metadata"]["name"])
+        for kind, items in survey.objects.items()
+        for item in _select_own(survey, items)
+    }
+    return [
+        event
+        for event in survey.list_objects("v1", "Event")
+        if (event["involvedObject"].get("kind"), event["involvedObject"].get("name")) in own
+    ]
+
+
 def _list_kubernetes_sources(survey: HealthSurvey) -> Sources:
     for kind, items in survey.objects.items():
-        # The other ConfigMaps hold warren's programs and dashboards, or are somebody else's.
+        # The other ConfigMaps hold warren's programs and dashboards.
         kept = [
             item
-            for item in items
+            for item in _select_own(survey, items)
             if kind != "ConfigMap" or item["metadata"]["name"] == "rabbitmq-config"
         ]
         yield f"kubernetes/{pluralize_kind(kind)}.json", partial(_trim_metadata, kept)
-    yield "kubernetes/events.json", lambda: _trim_metadata(survey.list_objects("v1", "Event"))
+    yield "kubernetes/events.json", lambda: _trim_metadata(_list_own_events(survey))
     yield (
         "kubernetes/networkpolicies.json",
-        lambda: _trim_metadata(survey.list_objects("networking.k8s.io/v1", "NetworkPolicy")),
+        lambda: _trim_metadata(
+            _select_own(survey, survey.list_objects("networking.k8s.io/v1", "NetworkPolicy"))
+        ),
     )
     yield "kubernetes/version.json", lambda: survey.cluster.request("GET", "/version")
 
@@ -176,7 +204,7 @@ def _list_log_sources(survey: HealthSurvey) -> Sources:
         text = read_log(survey.cluster, survey.namespace, pod, tailLines=LOG_LINES, **options)
         return _COLOURS.sub("", text)
 
-    for item in survey.objects.get("Pod", ()):
+    for item in _select_own(survey, survey.objects.get("Pod", ())):
         pod, status = item["metadata"]["name"], item["status"]
         for container in (
             *status.get("initContainerStatuses", ()),

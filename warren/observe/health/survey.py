@@ -137,6 +137,11 @@ class HealthSurvey:
         )
 
     @property
+    def cluster_name(self) -> str:
+        """RabbitMQ's name of the region, which is also the instance label of its objects."""
+        return self._outputs.regions[self._region].cluster_name
+
+    @property
     def pods(self) -> list[str]:
         """Names of the broker pods, ready or not."""
         return [pod["metadata"]["name"] for pod in self._list_broker_pods()]

@@ -101,3 +101,43 @@ def test_a_region_whose_secrets_cannot_be_read_is_left_out():
     with tarfile.open(fileobj=io.BytesIO(made)) as archive:
         assert not [name for name in archive.getnames() if "east" in name]
     assert "east, whose Secrets must be read" in said[0]
+
+
+def test_another_teams_objects_in_the_namespace_stay_out_of_the_bundle():
+    def list_objects(*_):
+        return [
+            {
+                "metadata": {
+                    "name": name,
+                    "namespace": "shared",
+                    "labels": {"app.kubernetes.io/instance": name},
+                },
+                "status": {"containerStatuses": [{"name": "main", "state": {}}]},
+                "data": {"username": b64("shop")},
+                "involvedObject": {"kind": "Pod", "name": name},
+            }
+            for name in ("shop-east", "payroll")
+        ]
+
+    east = SimpleNamespace(
+        name="east",
+        cluster_name="shop-east",
+        namespace="shared",
+        reachable=True,
+        list_objects=list_objects,
+        objects={"Pod": list_objects()},
+        answers={},
+        pods=[],
+        cluster=SimpleNamespace(request=lambda *_: {}, request_text=lambda _, path: path),
+    )
+    made = build_bundle(SimpleNamespace(users={}, operators={}), Health([]), [east], {}, print)
+    with tarfile.open(fileobj=io.BytesIO(made)) as archive:
+        files = {file.name.rpartition("/")[2]: archive.extractfile(file).read() for file in archive}
+    assert {name for name, text in files.items() if b"shop-east" in text} >= {
+        "pods.json",
+        "events.json",
+        "networkpolicies.json",
+        "secret-names.json",
+        "shop-east.main.log",
+    }
+    assert b"payroll" not in gzip.decompress(made)
