@@ -33,6 +33,7 @@ config:
         - arn:aws:iam::123456789012:role/warren-deploy
         - arn:aws:iam::123456789012:role/operators
       readers: [arn:aws:iam::123456789012:role/warren-read]
+      previewers: [arn:aws:iam::123456789012:role/warren-preview]
       api: { authorized: [203.0.113.0/26] }
       network: { cidr: 10.10.0.0/16 }
       nodes: { machine_type: m7i.xlarge, per_zone: 1 }
@@ -43,6 +44,7 @@ config:
       location: westeurope
       admin_groups: [00000000-0000-4000-8000-000000000003]
       readers: [00000000-0000-4000-8000-000000000004]
+      previewers: [00000000-0000-4000-8000-000000000005]
       api: { authorized: [203.0.113.0/26] }
       network: { cidr: 10.20.0.0/16 }
       nodes: { machine_type: Standard_D4s_v5, per_zone: 1 }
@@ -53,6 +55,7 @@ config:
       project_number: "123456789012"
       region: asia-northeast1
       readers: [warren-read@example-messaging.iam.gserviceaccount.com]
+      previewers: [warren-preview@example-messaging.iam.gserviceaccount.com]
       api: { authorized: [203.0.113.0/26] }
       network: { cidr: 10.30.0.0/16 }
       nodes: { machine_type: n2-standard-4, per_zone: 1 }

@@ -14,8 +14,11 @@ config:
   shop:azureAdminGroup: 00000000-0000-4000-8000-000000000003
   # The identities that preview pull requests:
   shop:awsReader: arn:aws:iam::123456789012:role/warren-read
+  shop:awsPreviewer: arn:aws:iam::123456789012:role/warren-preview
   shop:azureReader: 00000000-0000-4000-8000-000000000004
+  shop:azurePreviewer: 00000000-0000-4000-8000-000000000005
   shop:gcpReader: warren-read@example-messaging.iam.gserviceaccount.com
+  shop:gcpPreviewer: warren-preview@example-messaging.iam.gserviceaccount.com
   shop:operatorRange: 203.0.113.0/26
   shop:applicationRange: 198.51.100.0/24
   shop:image: rabbitmq:4.3.6-management@sha256:0000000000000000000000000000000000000000000000000000000000000000

@@ -7,7 +7,7 @@ import pytest
 
 from tests.lab.waiting import poll_until
 from tests.pulumi.clouds.partner import PARTNER, start_partner
-from tests.pulumi.clouds.projects import PROGRAMS, READERS, CloudProject
+from tests.pulumi.clouds.projects import PREVIEWERS, PROGRAMS, READERS, CloudProject
 from tests.pulumi.clouds.stand_ins import start_clouds
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.ledger import publish_all_along
@@ -42,18 +42,39 @@ def deploy(project, clouds):
     project.await_healthy()
 
 
+def sign_in(clouds, identities):
+    for package, (user, group) in identities.items():
+        clouds.logins.sign_in(package, user, group)
+
+
+def check_brokers(project, fails=False):
+    variables = ("STACK=prod", f"RUNNER_TEMP={project.site.directory}")
+    command = ("env", *variables, "python", "-m", "warren.deploy.pipeline", "check-brokers")
+    return project.site.run(*command, cwd=project.directory, fails=fails)
+
+
+def search_for_drift(project, clouds):
+    """Runs the commands of the workflow `drift` with its role."""
+    sign_in(clouds, READERS)
+    project.pulumi("preview", "--refresh", "--diff", "--expect-no-changes")
+    check_brokers(project)
+
+
 def preview_pull_request(project, clouds):
-    """Runs the commands of the workflow `preview` for a new tag, with the pipeline's reading roles."""
+    """Runs the commands of the workflow `preview` with its role, for a new tag and another queue."""
     project.git("switch", "--create", "tags")
     project.set_cluster_arguments(tags={"team": "checkout"})
-    project.commit("Tag the clusters")
+    program = project.directory / "__main__.py"
+    program.write_text(program.read_text().replace("queues={", 'queues={"invoices": {}, '))
+    project.commit("Tag the clusters, and add a queue")
     clouds.api.calls.clear()
-    clouds.logins.sign_in("aws", "warren-read", "warren-readers")
-    clouds.logins.sign_in("azure-native", "member", READERS["azure"])
-    clouds.logins.sign_in("gcp", READERS["gcp"], None)
+    sign_in(clouds, PREVIEWERS)
     plan = project.warren("plan", "--against", "main", "--policies", "--markdown")
     assert "checkout" in plan
-    assert "checkout" in project.pulumi("preview", "--diff")
+    preview = project.pulumi("preview", "--diff")
+    assert "checkout" in preview
+    assert "invoices" in preview
+    assert "were not compared" in check_brokers(project, fails=True)
     assert list_changes(clouds) == []
     clouds.logins.sign_in_as_administrator()
     project.git("switch", "main")
@@ -126,6 +147,7 @@ def test_a_shipped_program_outlives_its_primarys_cloud_and_loses_no_message(star
         deploy(project, clouds)
         producers = project.read_credentials(program.producer, [primary, standby])
         consumers = project.read_credentials(program.consumer, program.packages)
+        search_for_drift(project, clouds)
         preview_pull_request(project, clouds)
 
         confirmed = lose_primary(project, clouds, lab, producers)

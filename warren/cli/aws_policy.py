@@ -29,9 +29,7 @@ def aws_policy(
     ] = None,
     read_only: Annotated[
         bool,
-        typer.Option(
-            "--read-only", help="Allow only previews and the search for drift, for `readers`."
-        ),
+        typer.Option("--read-only", help="Allow only previews and the search for drift."),
     ] = False,
     boundary: Annotated[
         bool,

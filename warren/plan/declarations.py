@@ -61,7 +61,7 @@ def print_regions(stack: str, cloud: str) -> None:
         regions = read_clouds(Path.cwd(), stack, cloud)[1].regions
     except WarrenError as error:
         sys.exit(str(error))
-    keys = {"cloud", "admins", "admin_groups", "readers", *_PLACE}
+    keys = {"cloud", "admins", "admin_groups", "readers", "previewers", *_PLACE}
     print(json.dumps({name: region.model_dump(include=keys) for name, region in regions.items()}))
 
 

@@ -26,7 +26,7 @@ from warren.components.clouds.clusters.keywords import (
     parse_cluster_arguments,
 )
 from warren.components.clouds.clusters.lookups import Ask, Lookups
-from warren.components.clouds.clusters.readers import READERS, Readers
+from warren.components.clouds.clusters.readers import PREVIEWERS, READERS, Readers
 from warren.components.guards.objects import build_object_options
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.aws.arguments import AwsClusterArguments
@@ -298,6 +298,7 @@ class Cluster(ManagedCluster):
                 log_retention_days=settings.log_retention_days,
                 admins=settings.admins,
                 readers=settings.readers,
+                previewers=settings.previewers,
                 has_default_admin=isinstance(settings, AwsClusterArguments),
                 protect=settings.protect,
                 tags=tags,
@@ -338,7 +339,11 @@ class Cluster(ManagedCluster):
         self._network, self._node_role = network, identity.nodes
         self._cluster, self.volume_key = cluster, keys.volumes.arn
         self._parts = EksParts(cluster.cluster, cluster_arn, self.volume_key)
-        readers = Readers("Group", [READERS] if settings.readers else [])
+        readers = Readers(
+            "Group",
+            [READERS] if settings.readers else [],
+            [PREVIEWERS] if settings.previewers else [],
+        )
         self._connect_cluster(context, cluster.kubeconfig, [*cluster.access, *nodes.ready], readers)
         return egress
 

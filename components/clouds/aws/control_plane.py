@@ -29,7 +29,7 @@ from warren.components.clouds.clusters.given_provider import (
     ProviderSettings,
 )
 from warren.components.clouds.clusters.kubeconfig import render_kubeconfig
-from warren.components.clouds.clusters.readers import READERS
+from warren.components.clouds.clusters.readers import PREVIEWERS, READERS
 from warren.components.settings.models.clouds.values import is_known
 from warren.components.shared.inputs import (
     apply_inputs,
@@ -58,6 +58,7 @@ class AwsControlPlaneArgs:
         log_retention_days: how long control-plane logs are kept.
         admins: ARNs of roles that administer the cluster.
         readers: ARNs of roles that may only read the cluster.
+        previewers: ARNs of roles that may only preview.
         has_default_admin: whether the cluster may have been deployed with the provider's identity as its only
             administrator.
         keeps_version: whether `version` applies to a new cluster only.
@@ -83,6 +84,7 @@ class AwsControlPlaneArgs:
     protect: bool
     tags: Mapping[str, pulumi.Input[str]]
     readers: Sequence[str] = ()
+    previewers: Sequence[str] = ()
     has_default_admin: bool = False
     keeps_version: bool = False
     outlived_by: Sequence[pulumi.Resource] = ()
@@ -167,16 +169,8 @@ class AwsControlPlane(pulumi.ComponentResource):
             self._grant_admin_access(f"{name}-admin", position, label, admin, args)
             for position, (label, admin) in enumerate(label_items(args.admins).items(), start=1)
         ]
-        for label, reader in label_items(args.readers).items():
-            eks.AccessEntry(
-                f"{name}-reader-{_shorten_arn(label)}",
-                cluster_name=self.cluster.name,
-                principal_arn=as_input(reader),
-                type="STANDARD",
-                kubernetes_groups=[READERS],
-                tags=dict(args.tags),
-                opts=pulumi.ResourceOptions(parent=self),
-            )
+        self._admit_group(f"{name}-reader", READERS, args.readers, args)
+        self._admit_group(f"{name}-previewer", PREVIEWERS, args.previewers, args)
         if not args.public:
             self.access += [
                 self._allow_api_access(f"{name}-api-{label}", cidr, args)
@@ -231,6 +225,20 @@ class AwsControlPlane(pulumi.ComponentResource):
             tags=dict(args.tags),
             opts=pulumi.ResourceOptions(parent=self),
         )
+
+    def _admit_group(
+        self, name: str, group: str, roles: Sequence[str], args: AwsControlPlaneArgs
+    ) -> None:
+        for label, role in label_items(roles).items():
+            eks.AccessEntry(
+                f"{name}-{_shorten_arn(label)}",
+                cluster_name=self.cluster.name,
+                principal_arn=as_input(role),
+                type="STANDARD",
+                kubernetes_groups=[group],
+                tags=dict(args.tags),
+                opts=pulumi.ResourceOptions(parent=self),
+            )
 
     def _grant_admin_access(
         self, prefix: str, position: int, label: str, principal: str, args: AwsControlPlaneArgs

@@ -306,7 +306,7 @@ class Cluster(ManagedCluster):
                 outbound_type=existing.outbound_type if existing else "userAssignedNATGateway",
                 public=settings.api.public,
                 admin_groups=settings.admin_groups,
-                readers=settings.readers,
+                readers=[*settings.readers, *settings.previewers],
                 subscription=subscription,
                 is_any_region_lost=bool(context.lost) or get_declarations().has_lost_region,
                 login=settings.login,
@@ -342,7 +342,10 @@ class Cluster(ManagedCluster):
         self._parts = AksParts(cluster.cluster, identity, group.name, keys.disks.id)
         self._cluster, self.volume_key, self.resource_group = cluster, keys.disks.id, group.name
         self._connect_cluster(
-            context, cluster.kubeconfig, nodes.pools, Readers("Group", settings.readers)
+            context,
+            cluster.kubeconfig,
+            nodes.pools,
+            Readers("Group", settings.readers, settings.previewers),
         )
         return egress
 

@@ -81,7 +81,7 @@ class AzureControlPlaneArgs:
         egress: the region's egress addresses, from which nodes call the API's public address.
         public: whether the API has a public address.
         admin_groups: Entra groups that administer the cluster.
-        readers: Entra groups that may only read the cluster.
+        readers: Entra groups that may only read the cluster, or only preview.
         login: how kubelogin gets a token.
         environment: the Azure cloud that kubelogin gets its token from, by kubelogin's name for it.
         log_retention_days: how long control-plane logs are kept.

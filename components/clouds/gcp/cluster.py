@@ -288,7 +288,10 @@ class Cluster(ManagedCluster):
         self._cluster, self.volume_key = cluster, keys.volumes.id
         self._parts = GkeParts(cluster.cluster, self.volume_key)
         self._connect_cluster(
-            context, cluster.kubeconfig, nodes.pools, Readers("User", settings.readers)
+            context,
+            cluster.kubeconfig,
+            nodes.pools,
+            Readers("User", settings.readers, settings.previewers),
         )
         return egress, network.pods
 

@@ -15,11 +15,17 @@ from tests.pulumi.lab_defaults import BROKER, SERVER
 from tests.pulumi.own_stacks import EXAMPLES, OwnStack
 
 READERS = {
-    "aws": "arn:aws:iam::123456789012:role/warren-read",
-    "azure": "00000000-0000-4000-8000-000000000004",
-    "gcp": "warren-read@example-messaging.iam.gserviceaccount.com",
+    "aws": ("warren-read", "warren-readers"),
+    "azure-native": ("reader", "00000000-0000-4000-8000-000000000004"),
+    "gcp": ("warren-read@example-messaging.iam.gserviceaccount.com", None),
 }
-"""The identities of the pipeline's previews, as the shipped stack files name them."""
+"""The user and the group of the search for drift in each cloud's cluster, by the shipped stack files."""
+PREVIEWERS = {
+    "aws": ("warren-preview", "warren-previewers"),
+    "azure-native": ("previewer", "00000000-0000-4000-8000-000000000005"),
+    "gcp": ("warren-preview@example-messaging.iam.gserviceaccount.com", None),
+}
+"""The same of a pull request's preview."""
 
 
 @dataclass(frozen=True)

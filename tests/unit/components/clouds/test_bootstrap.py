@@ -34,7 +34,7 @@ READING, DEPLOYING = (
     for name in ("reading.yaml", "deploying.yaml")
 )
 WORKFLOW = (ROOT / ".github" / "workflows" / "pulumi.yaml").read_text("utf-8")
-ROLES = {"prod": "deploy", "prod-renew": "renew", "prod-read": "read", "prod-preview": "read"}
+ROLES = {"prod": "deploy", "prod-renew": "renew", "prod-read": "read", "prod-preview": "preview"}
 GOOGLE_APIS = {
     "compute": "compute.googleapis.com",
     "container": "container.googleapis.com",
@@ -138,7 +138,7 @@ def test_the_script_limits_each_environment_of_the_workflows_to_main():
     assert re.findall(r"/([\w-]+)/deployment-branch-policies -f name=main ", calls) == list(ROLES)
 
 
-@pytest.mark.parametrize("role", ["deploy", "renew", "read"])
+@pytest.mark.parametrize("role", ["deploy", "renew", "read", "preview"])
 def test_a_role_on_aws_trusts_its_environments_for_as_long_as_the_workflow_asks(role, bootstrap):
     inputs = bootstrap("aws").find_one("aws:iam/role:Role", role).inputs
     (statement,) = json.loads(inputs["assumeRolePolicy"])["Statement"]
@@ -148,7 +148,7 @@ def test_a_role_on_aws_trusts_its_environments_for_as_long_as_the_workflow_asks(
     assert inputs["maxSessionDuration"] == max(map(int, re.findall(r"\d+", asked)))
 
 
-@pytest.mark.parametrize("role", ["deploy", "renew", "read"])
+@pytest.mark.parametrize("role", ["deploy", "renew", "read", "preview"])
 def test_an_identity_on_azure_trusts_its_environments(role, bootstrap):
     credentials = [x.inputs for x in bootstrap("azure").find("FederatedIdentityCredential")]
     assert {x["subject"] for x in credentials if x["resourceName"] == role} == list_subjects(role)
@@ -248,7 +248,7 @@ def test_deploying_on_azure_assigns_and_removes_exactly_the_stacks_roles(bootstr
 
 def test_identities_on_azure_join_the_groups_of_the_stack_file(bootstrap):
     joined = {x[-1]: x[-3][-1] for x in list_commands(bootstrap("azure")) if x[0] == "az"}
-    assert joined == {"deploy": "3", "read": "4"}, "the ends of admin_groups and readers"
+    assert joined == {"deploy": "3", "read": "4", "preview": "5"}, "the ends of the groups' IDs"
 
 
 WEST = "config.warren:regions.west"

@@ -33,8 +33,8 @@ READERS = {
 
 
 @cache
-def register(cloud):
-    spec = settings(cloud, readers=[READERS[cloud]]).regions["here"]
+def register(cloud, key="readers"):
+    spec = settings(cloud, **{key: [READERS[cloud]]}).regions["here"]
     return record(lambda: build_cloud("here", CONTEXT, spec))
 
 
@@ -177,3 +177,26 @@ def test_readers_may_read_every_kind_of_object_that_a_stack_has():
 def test_an_administrator_of_eks_is_refused_as_a_reader():
     twice = region("aws", readers=region("aws")["admins"])
     assert "role/deploy is in admins too" in errors(values({"here": twice}))
+
+
+@pytest.mark.parametrize("cloud", READERS)
+def test_previewers_read_no_secret_and_forward_no_port(cloud):
+    registered = register(cloud, "previewers")
+    role = registered.find_one("ClusterRole").inputs
+    allowed = {
+        (verb, name)
+        for rule in role["rules"]
+        for verb in rule["verbs"]
+        for name in rule["resources"]
+    }
+    assert allowed == {("get", "namespaces"), ("get", "services"), ("get", "storageclasses")}
+    binding = registered.find_one("ClusterRoleBinding").inputs
+    assert binding["roleRef"]["name"] == role["metadata"]["name"] == "warren-previewers"
+    subject = "warren-previewers" if cloud == "aws" else READERS[cloud]
+    assert [item["name"] for item in binding["subjects"]] == [subject]
+
+
+@pytest.mark.parametrize("cloud", ["aws", "azure"])
+def test_a_reader_is_refused_as_a_previewer(cloud):
+    twice = region(cloud, readers=[READERS[cloud]], previewers=[READERS[cloud]])
+    assert "readers too" in errors(values({"here": twice}))

@@ -318,6 +318,7 @@ aws.Cluster:
     - kubernetes="1.36" after kubernetes="1.35" -> NodeGroup
     - admins=[ROLE] -> AccessEntry
     - readers=[ROLE] -> AccessEntry
+    - previewers=[ROLE] -> AccessEntry
     - permissions_boundary="arn:aws:iam::123456789012:policy/a" -> Role
     - network=dict(cidr="10.9.0.0/16") -> Vpc
     - nodes=dict(per_zone=2) -> NodeGroup
@@ -342,6 +343,7 @@ azure.Cluster:
     - maintenance=dict(day="Monday") -> MaintenanceConfiguration
     - admin_groups=[OTHER_UUID] -> ManagedCluster
     - readers=[OTHER_UUID] -> RoleAssignment
+    - previewers=[OTHER_UUID] -> RoleAssignment
     - login="msi" -> kubernetes
     - network=dict(public_ports=[443]) -> NetworkSecurityGroup
     - nodes=dict(per_zone=2) -> AgentPool
@@ -364,6 +366,7 @@ gcp.Cluster:
     - release_channel="RAPID" -> Cluster
     - maintenance=dict(day="Monday") -> Cluster
     - readers=["read@example.com"] -> ClusterRoleBinding
+    - previewers=["preview@example.com"] -> ClusterRoleBinding
     - network=dict(nat_addresses=3) -> Address
     - nodes=dict(per_zone=2) -> NodePool
     - vpc_id=NETWORK["vpc_id"] + "2" after **NETWORK -> Cluster

@@ -248,6 +248,7 @@ values:
   zone_id: [Z0123456789ABC]
   source_regions: [[us-east-1, us-west-1, eu-west-1], [us-east1, us-west1, europe-west1]]
   readers: [["arn:aws:iam::123456789012:role/read"], [00000000-0000-4000-8000-000000000004], [read@example.com]]
+  previewers: [["arn:aws:iam::123456789012:role/preview"], [00000000-0000-4000-8000-000000000005], [preview@example.com]]
   permissions_boundary: ["arn:aws:iam::123456789012:policy/warren-boundary"]
   gateway: [istio-system/public]
   field: [spec.nodeName]

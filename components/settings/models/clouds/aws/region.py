@@ -185,8 +185,13 @@ class EksSettings(ClusterSettings):
     )
     readers: list[AwsPrincipal] = Field(
         default_factory=list,
-        description="ARNs of the IAM roles that preview and search for drift. They may read the cluster's "
-        "objects, including Secrets.",
+        description="ARNs of the IAM roles that search for drift. "
+        "They may read the objects and Secrets of all namespaces, and forward the brokers' ports.",
+    )
+    previewers: list[AwsPrincipal] = Field(
+        default_factory=list,
+        description="ARNs of the IAM roles that preview pull requests. "
+        "They may read no Secret in the cluster, and forward no port.",
     )
     permissions_boundary: AwsPolicyArn | None = Field(
         default=None,
@@ -209,9 +214,14 @@ class EksSettings(ClusterSettings):
             yield from validate_zone_ids(self.region, self.zones or ())
         yield from find_duplicates("admins", self.admins or [])
         yield from find_duplicates("readers", self.readers)
+        yield from find_duplicates("previewers", self.previewers)
         for arn in self.readers:
             if is_known(arn) and arn in (self.admins or ()):
                 yield "readers", f"{arn} is in admins too, and EKS admits a role once; remove one"
+        for arn in self.previewers:
+            if is_known(arn) and arn in (*(self.admins or ()), *self.readers):
+                text = f"{arn} is in admins or readers too, and EKS admits a role once; remove one"
+                yield "previewers", text
         release = self.nodes.release_version
         if release and not (
             self.has_pinned_kubernetes_version() and release.startswith(f"{self.kubernetes}.")

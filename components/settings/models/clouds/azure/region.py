@@ -57,7 +57,7 @@ from warren.components.settings.validation.model import (
 from warren.components.settings.validation.suggestions import suggest_dns
 from warren.components.settings.values import Series, TextInput
 from warren.components.shared.argument_names import name_key
-from warren.components.shared.pending import AcceptsListOutput
+from warren.components.shared.pending import AcceptsListOutput, is_known
 
 AzureLocation = Annotated[
     str,
@@ -206,8 +206,13 @@ class AksSettings(ClusterSettings):
     )
     readers: list[Uuid] = Field(
         default_factory=list,
-        description="Object IDs of the Entra groups that preview and search for drift. They may read the "
-        "cluster's objects, including Secrets.",
+        description="Object IDs of the Entra groups that search for drift. "
+        "They may read the objects and Secrets of all namespaces, and forward the brokers' ports.",
+    )
+    previewers: list[Uuid] = Field(
+        default_factory=list,
+        description="Object IDs of the Entra groups that preview pull requests. "
+        "They may read no Secret in the cluster, and forward no port.",
     )
     login: Literal["azurecli", "workloadidentity", "msi", "devicecode", "azd"] = Field(
         default="azurecli",
@@ -227,6 +232,10 @@ class AksSettings(ClusterSettings):
         yield from validate_kubernetes_version(AKS, self.kubernetes)
         yield from find_duplicates("admin_groups", self.admin_groups)
         yield from find_duplicates("readers", self.readers)
+        yield from find_duplicates("previewers", self.previewers)
+        for group in self.previewers:
+            if is_known(group) and group in self.readers:
+                yield "previewers", f"{group} is in readers too, who may read Secrets; remove one"
         yield from validate_aks_service_cidr(self.network.services)
         yield from validate_system_vm_size(self.nodes.system_machine_type)
         yield from validate_log_retention(self.log_retention_days)

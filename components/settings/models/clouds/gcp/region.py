@@ -158,8 +158,13 @@ class GkeSettings(ClusterSettings):
     maintenance: Maintenance = Field(default_factory=Maintenance, description="Upgrade window.")
     readers: list[GcpPrincipal] = Field(
         default_factory=list,
-        description="Email addresses of the service accounts or users that preview and search for drift. "
-        "They may read the cluster's objects, including Secrets.",
+        description="Email addresses of the service accounts or users that search for drift. "
+        "They may read the objects and Secrets of all namespaces, and forward the brokers' ports.",
+    )
+    previewers: list[GcpPrincipal] = Field(
+        default_factory=list,
+        description="Email addresses of the service accounts or users that preview pull requests. "
+        "They may read no Secret in the cluster, and forward no port.",
     )
     network: GkeNetwork = Field(default_factory=GkeNetwork, description="Address ranges.")
     nodes: GcpNodes = Field(default_factory=GcpNodes, description="Nodes.")
@@ -168,6 +173,7 @@ class GkeSettings(ClusterSettings):
         yield from super().find_errors()
         yield from TAGS.validate_tags(self.tags)
         yield from find_duplicates("readers", self.readers)
+        yield from find_duplicates("previewers", self.previewers)
         if is_known(self.region):
             yield from validate_zone_names(self.region, self.zones or ())
 

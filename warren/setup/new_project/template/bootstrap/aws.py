@@ -31,6 +31,7 @@ pipeline.require_settings(
     regions, "admins", f"{iam}:role/warren-deploy", f"{iam}:role/warren-renew"
 )
 pipeline.require_settings(regions, "readers", f"{iam}:role/warren-read")
+pipeline.require_settings(regions, "previewers", f"{iam}:role/warren-preview")
 pipeline.require_settings(regions, "permissions_boundary", f"{iam}:policy/warren-boundary")
 
 
@@ -58,9 +59,11 @@ def render_policy(*statements: dict[str, Any]) -> pulumi.Output[str]:
     return pulumi.Output.json_dumps({"Version": "2012-10-17", "Statement": statements})
 
 
+reading = read_policy("--all-parts", "--read-only")
 policies = {
     "deploy": read_policy("--all-parts"),
-    "read": read_policy("--all-parts", "--read-only"),
+    "read": reading,
+    "preview": reading,
     "renew": [],  # it works from the state, and changes only Secrets in the clusters
 }
 boundary = read_policy("--boundary")
@@ -135,7 +138,7 @@ for name, environments in pipeline.ENVIRONMENTS.items():
         opts=opts,
     )
     on_bucket, on_key = ["s3:GetObject", "s3:ListBucket"], ["kms:Decrypt"]
-    if name != "read":
+    if name not in pipeline.READ_ONLY:
         on_bucket, on_key = (
             [*on_bucket, "s3:DeleteObject", "s3:PutObject"],
             [*on_key, "kms:Encrypt"],

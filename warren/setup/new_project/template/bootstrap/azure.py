@@ -31,6 +31,7 @@ ON_SUBSCRIPTION = {
     "deploy": ("Contributor", "RBAC Administrator"),
     "renew": ("AKS RBAC Writer",),  # the objects in the clusters, not the clusters
     "read": ("Reader",),
+    "preview": ("Reader",),
 }
 ASSIGNED_BY_THE_STACK = (
     "AKS Cluster User",
@@ -53,13 +54,14 @@ pipeline.require_other_location(
 )
 first = next(iter(regions.values()))
 subscription, tenant = first["subscription"], first["tenant"]
-if not (first.get("admin_groups") and first.get("readers")):
-    raise pulumi.RunError(
-        f"{pipeline.STACK_FILE}: write an Entra group into each region's admin_groups, and one into readers."
-    )
-admins, readers = first["admin_groups"][0], first["readers"][0]
-pipeline.require_settings(regions, "admin_groups", admins)
-pipeline.require_settings(regions, "readers", readers)
+groups: dict[str, str] = {}
+for name, key in {"deploy": "admin_groups", "read": "readers", "preview": "previewers"}.items():
+    if not first.get(key):
+        raise pulumi.RunError(
+            f"{pipeline.STACK_FILE}: write an Entra group into each region's {key}."
+        )
+    groups[name] = first[key][0]
+    pipeline.require_settings(regions, key, groups[name])
 
 provider = Provider("azure", subscription_id=subscription, tenant_id=tenant, location=location)
 opts = pulumi.ResourceOptions(provider=provider)
@@ -174,12 +176,12 @@ def assign_role(
 def grant_state(name: str, principal: pulumi.Input[str]) -> None:
     if state:
         container, vault = state
-        on_state = "Blob Data Reader" if name == "read" else "Blob Data Contributor"
+        on_state = "Blob Data Reader" if name in pipeline.READ_ONLY else "Blob Data Contributor"
         assign_role(name, principal, on_state, container.id)
         assign_role(name, principal, "Crypto User", vault.id)
 
 
-grant_state("operators", admins)  # not even an Owner may read blobs or use keys
+grant_state("operators", groups["deploy"])  # not even an Owner may read blobs or use keys
 
 variables: dict[str, dict[str, pulumi.Input[str]]] = {}
 memberships: list[list[pulumi.Input[str]]] = []
@@ -206,7 +208,7 @@ for name, environments in pipeline.ENVIRONMENTS.items():
     for role in ON_SUBSCRIPTION[name]:
         assign_role(name, identity.principal_id, role, f"/subscriptions/{subscription}")
     grant_state(name, identity.principal_id)
-    if joined := {"deploy": admins, "read": readers}.get(name):
+    if joined := groups.get(name):
         # Azure's provider does not manage Entra's groups.
         command = ["az", "ad", "group", "member", "add", "--group", joined]
         memberships.append([*command, "--member-id", identity.principal_id])

@@ -20,6 +20,7 @@ ROLES = {
         "iam.securityReviewer", "logging.viewer", "storage.bucketViewer",
     ),
 }  # fmt: skip
+ROLES["preview"] = ROLES["read"]
 NODES_ROLE = "roles/container.defaultNodeServiceAccount"
 
 repository = pipeline.read_repository()
@@ -33,6 +34,9 @@ if key_place:
         key_place[0], [x["region"] for x in regions.values()], "secretsprovider"
     )
 pipeline.require_settings(regions, "readers", f"warren-read@{project}.iam.gserviceaccount.com")
+pipeline.require_settings(
+    regions, "previewers", f"warren-preview@{project}.iam.gserviceaccount.com"
+)
 
 provider = gcp.Provider("gcp", project=project)
 apis = [
@@ -123,7 +127,7 @@ for name, environments in pipeline.ENVIRONMENTS.items():
             opts=opts,
         )
     on_bucket, on_key = "roles/storage.objectUser", "roles/cloudkms.cryptoKeyEncrypterDecrypter"
-    if name == "read":
+    if name in pipeline.READ_ONLY:
         on_bucket, on_key = "roles/storage.objectViewer", "roles/cloudkms.cryptoKeyDecrypter"
     if state:
         bucket, key = state

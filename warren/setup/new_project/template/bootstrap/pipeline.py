@@ -19,9 +19,12 @@ ISSUER = "https://token.actions.githubusercontent.com"
 ENVIRONMENTS = {
     "deploy": [STACK],
     "renew": [f"{STACK}-renew"],
-    "read": [f"{STACK}-read", f"{STACK}-preview"],
+    "read": [f"{STACK}-read"],
+    "preview": [f"{STACK}-preview"],
 }
 """The GitHub environments whose jobs get each role."""
+READ_ONLY = ("read", "preview")
+"""These roles differ in the clusters alone, where the preview of a branch may read no Secret."""
 
 
 @dataclass(frozen=True)

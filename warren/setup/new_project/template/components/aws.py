@@ -20,6 +20,7 @@ class Cluster:
     api: types.ApiArgs
     permissions_boundary: str | None = None
     readers: list[str] = field(default_factory=list)
+    previewers: list[str] = field(default_factory=list)
     network: types.EksNetworkArgs = field(default_factory=types.EksNetworkArgs)
     nodes: types.AwsNodesArgs = field(default_factory=types.AwsNodesArgs)
     tags: dict[str, str] = field(default_factory=dict)
@@ -53,6 +54,7 @@ def prepare_cluster(name: str, values: dict[str, Any]) -> tuple[aws.Cluster, Non
         api=settings.api,
         permissions_boundary=settings.permissions_boundary,
         readers=settings.readers,
+        previewers=settings.previewers,
         network=settings.network,
         nodes=settings.nodes,
         tags=settings.tags,

@@ -21,6 +21,7 @@ class Cluster:
     api: types.ApiArgs
     maintenance: types.MaintenanceArgs = field(default_factory=types.MaintenanceArgs)
     readers: list[str] = field(default_factory=list)
+    previewers: list[str] = field(default_factory=list)
     network: types.AksNetworkArgs = field(default_factory=types.AksNetworkArgs)
     nodes: types.AzureNodesArgs = field(default_factory=types.AzureNodesArgs)
     tags: dict[str, str] = field(default_factory=dict)
@@ -54,6 +55,7 @@ def prepare_cluster(name: str, values: dict[str, Any]) -> tuple[azure.Cluster, N
         api=settings.api,
         maintenance=settings.maintenance,
         readers=settings.readers,
+        previewers=settings.previewers,
         network=settings.network,
         nodes=settings.nodes,
         tags=settings.tags,

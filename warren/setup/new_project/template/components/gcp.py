@@ -20,6 +20,7 @@ class Cluster:
     api: types.ApiArgs
     maintenance: types.MaintenanceArgs = field(default_factory=types.MaintenanceArgs)
     readers: list[str] = field(default_factory=list)
+    previewers: list[str] = field(default_factory=list)
     network: types.GkeNetworkArgs = field(default_factory=types.GkeNetworkArgs)
     nodes: types.GcpNodesArgs = field(default_factory=types.GcpNodesArgs)
     tags: dict[str, str] = field(default_factory=dict)
@@ -50,6 +51,7 @@ def prepare_cluster(name: str, values: dict[str, Any]) -> tuple[gcp.Cluster, Non
         api=settings.api,
         maintenance=settings.maintenance,
         readers=settings.readers,
+        previewers=settings.previewers,
         network=settings.network,
         nodes=settings.nodes,
         tags=settings.tags,

@@ -12,7 +12,8 @@ config:
         - arn:aws:iam::123456789012:role/operators # the role that your operators sign in with
         - arn:aws:iam::123456789012:role/warren-deploy
         - arn:aws:iam::123456789012:role/warren-renew
-      readers: [arn:aws:iam::123456789012:role/warren-read] # previews and drift
+      readers: [arn:aws:iam::123456789012:role/warren-read] # the search for drift
+      previewers: [arn:aws:iam::123456789012:role/warren-preview] # pull requests' previews
       permissions_boundary: arn:aws:iam::123456789012:policy/warren-boundary
       api: { authorized: [203.0.113.0/26] } # your operators and runners
       network: { cidr: 10.10.0.0/16 }
@@ -24,7 +25,8 @@ config:
         - arn:aws:iam::123456789012:role/operators # the role that your operators sign in with
         - arn:aws:iam::123456789012:role/warren-deploy
         - arn:aws:iam::123456789012:role/warren-renew
-      readers: [arn:aws:iam::123456789012:role/warren-read] # previews and drift
+      readers: [arn:aws:iam::123456789012:role/warren-read] # the search for drift
+      previewers: [arn:aws:iam::123456789012:role/warren-preview] # pull requests' previews
       permissions_boundary: arn:aws:iam::123456789012:policy/warren-boundary
       api: { authorized: [203.0.113.0/26] } # your operators and runners
       network: { cidr: 10.11.0.0/16 }

@@ -10,7 +10,8 @@ config:
       tenant: 00000000-0000-4000-8000-000000000002
       location: eastus2
       admin_groups: [00000000-0000-4000-8000-000000000003]
-      readers: [00000000-0000-4000-8000-000000000004] # previews and drift
+      readers: [00000000-0000-4000-8000-000000000004] # the search for drift
+      previewers: [00000000-0000-4000-8000-000000000005] # pull requests' previews
       api: { authorized: [203.0.113.0/26] } # your operators and runners
       network: { cidr: 10.10.0.0/16 }
       maintenance: { day: Tuesday, start: "00:00" }
@@ -20,7 +21,8 @@ config:
       tenant: 00000000-0000-4000-8000-000000000002
       location: westus3
       admin_groups: [00000000-0000-4000-8000-000000000003]
-      readers: [00000000-0000-4000-8000-000000000004] # previews and drift
+      readers: [00000000-0000-4000-8000-000000000004] # the search for drift
+      previewers: [00000000-0000-4000-8000-000000000005] # pull requests' previews
       api: { authorized: [203.0.113.0/26] } # your operators and runners
       network: { cidr: 10.11.0.0/16 }
       maintenance: { day: Thursday, start: "00:00" }

@@ -9,7 +9,8 @@ config:
       project: example-messaging
       project_number: "123456789012"
       region: us-east4
-      readers: [warren-read@example-messaging.iam.gserviceaccount.com] # previews and drift
+      readers: [warren-read@example-messaging.iam.gserviceaccount.com] # the search for drift
+      previewers: [warren-preview@example-messaging.iam.gserviceaccount.com] # pull requests' previews
       api: { authorized: [203.0.113.0/26] } # your operators and runners
       network: { cidr: 10.10.0.0/16 }
       maintenance: { day: Tuesday, start: "00:00" }
@@ -18,7 +19,8 @@ config:
       project: example-messaging
       project_number: "123456789012"
       region: us-west1
-      readers: [warren-read@example-messaging.iam.gserviceaccount.com] # previews and drift
+      readers: [warren-read@example-messaging.iam.gserviceaccount.com] # the search for drift
+      previewers: [warren-preview@example-messaging.iam.gserviceaccount.com] # pull requests' previews
       api: { authorized: [203.0.113.0/26] } # your operators and runners
       network: { cidr: 10.11.0.0/16 }
       maintenance: { day: Thursday, start: "00:00" }
