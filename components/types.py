@@ -2583,8 +2583,12 @@ class AwsRegionArgs(TypedDict, total=False):
     """ARNs of the IAM roles that administer the cluster, including the one that deploys."""
 
     readers: Sequence[Input[str]]
-    """ARNs of the IAM roles that preview and search for drift. They may read the cluster's objects,
-    including Secrets. Default: empty."""
+    """ARNs of the IAM roles that search for drift. They may read the objects and Secrets of all
+    namespaces, and forward the brokers' ports. Default: empty."""
+
+    previewers: Sequence[Input[str]]
+    """ARNs of the IAM roles that preview pull requests. They may read no Secret in the cluster, and
+    forward no port. Default: empty."""
 
     permissions_boundary: Input[str] | None
     """ARN of the IAM policy that limits every role that warren creates for the cluster. Existing roles get
@@ -2654,8 +2658,12 @@ class AzureRegionArgs(TypedDict, total=False):
     of them."""
 
     readers: Sequence[Input[str]]
-    """Object IDs of the Entra groups that preview and search for drift. They may read the cluster's
-    objects, including Secrets. Default: empty."""
+    """Object IDs of the Entra groups that search for drift. They may read the objects and Secrets of all
+    namespaces, and forward the brokers' ports. Default: empty."""
+
+    previewers: Sequence[Input[str]]
+    """Object IDs of the Entra groups that preview pull requests. They may read no Secret in the cluster,
+    and forward no port. Default: empty."""
 
     login: Literal["azurecli", "workloadidentity", "msi", "devicecode", "azd"]
     """Login method of kubelogin; AAD_LOGIN_METHOD overrides it. With devicecode, log in with kubelogin
@@ -2758,8 +2766,12 @@ class GcpRegionArgs(TypedDict, total=False):
     """Upgrade window. Each of its keys has its own default."""
 
     readers: Sequence[Input[str]]
-    """Email addresses of the service accounts or users that preview and search for drift. They may read
-    the cluster's objects, including Secrets. Default: empty."""
+    """Email addresses of the service accounts or users that search for drift. They may read the objects
+    and Secrets of all namespaces, and forward the brokers' ports. Default: empty."""
+
+    previewers: Sequence[Input[str]]
+    """Email addresses of the service accounts or users that preview pull requests. They may read no Secret
+    in the cluster, and forward no port. Default: empty."""
 
     network: GcpNetworkArgs
     """Network and address ranges. Each of its keys has its own default."""
@@ -3349,8 +3361,12 @@ class AwsClusterKeywords(TypedDict, total=False):
     role or user that the provider is signed in as. Default: `None`."""
 
     readers: Sequence[Input[str]]
-    """ARNs of the IAM roles that preview and search for drift. They may read the cluster's objects,
-    including Secrets. Default: empty."""
+    """ARNs of the IAM roles that search for drift. They may read the objects and Secrets of all
+    namespaces, and forward the brokers' ports. Default: empty."""
+
+    previewers: Sequence[Input[str]]
+    """ARNs of the IAM roles that preview pull requests. They may read no Secret in the cluster, and
+    forward no port. Default: empty."""
 
     permissions_boundary: Input[str] | None
     """ARN of the IAM policy that limits every role that warren creates for the cluster. Existing roles get
@@ -3473,8 +3489,12 @@ class AzureClusterKeywords(TypedDict, total=False):
     of them."""
 
     readers: Sequence[Input[str]]
-    """Object IDs of the Entra groups that preview and search for drift. They may read the cluster's
-    objects, including Secrets. Default: empty."""
+    """Object IDs of the Entra groups that search for drift. They may read the objects and Secrets of all
+    namespaces, and forward the brokers' ports. Default: empty."""
+
+    previewers: Sequence[Input[str]]
+    """Object IDs of the Entra groups that preview pull requests. They may read no Secret in the cluster,
+    and forward no port. Default: empty."""
 
     login: Literal["azurecli", "workloadidentity", "msi", "devicecode", "azd"]
     """Login method of kubelogin; AAD_LOGIN_METHOD overrides it. With devicecode, log in with kubelogin
@@ -3596,8 +3616,12 @@ class GcpClusterKeywords(TypedDict, total=False):
     """Upgrade window. Each of its keys has its own default."""
 
     readers: Sequence[Input[str]]
-    """Email addresses of the service accounts or users that preview and search for drift. They may read
-    the cluster's objects, including Secrets. Default: empty."""
+    """Email addresses of the service accounts or users that search for drift. They may read the objects
+    and Secrets of all namespaces, and forward the brokers' ports. Default: empty."""
+
+    previewers: Sequence[Input[str]]
+    """Email addresses of the service accounts or users that preview pull requests. They may read no Secret
+    in the cluster, and forward no port. Default: empty."""
 
     network: GkeNetworkArgs
     """Address ranges. Each of its keys has its own default."""

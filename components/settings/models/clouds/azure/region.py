@@ -43,6 +43,7 @@ from warren.components.settings.models.clouds.values import (
     PrivateCidr,
     Uuid,
     accept_output,
+    is_known,
     is_private,
 )
 from warren.components.settings.models.clouds.versions import validate_kubernetes_version
@@ -57,7 +58,7 @@ from warren.components.settings.validation.model import (
 from warren.components.settings.validation.suggestions import suggest_dns
 from warren.components.settings.values import Series, TextInput
 from warren.components.shared.argument_names import name_key
-from warren.components.shared.pending import AcceptsListOutput, is_known
+from warren.components.shared.pending import AcceptsListOutput
 
 AzureLocation = Annotated[
     str,
