@@ -326,6 +326,17 @@ ObjectRef = Annotated[
 ObjectRefInput = Annotated[ObjectRef, AcceptsOutput(make_stand_in_name)]
 """Name of a Kubernetes object. In a program it may be an Output."""
 
+ClassNameInput = Annotated[
+    str,
+    StringFormat(
+        r"^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$",
+        "the name of a StorageClass, as `kubectl get storageclass` lists it: lower-case letters, digits, "
+        "'-' and '.'",
+    ),
+    AcceptsOutput(make_stand_in_name),
+]
+"""Name of a StorageClass, or an empty text for volumes without a class. In a program it may be an Output."""
+
 LabelKey = Annotated[
     str,
     StringFormat(

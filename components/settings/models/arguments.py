@@ -28,11 +28,11 @@ from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import (
     CaCertificates,
     CidrInputs,
+    ClassNameInput,
     DnsName,
     Label,
     ObjectName,
     Seconds,
-    TextInput,
     duration_seconds,
     make_stand_in_name,
 )
@@ -86,7 +86,7 @@ ClusterArguments = create_model(
         "The brokers' certificate is valid for <name>.<domain> and amqp.<domain>. `Dns` needs it.",
     ),
     storage_class=_define_field(
-        TextInput | None,
+        ClassNameInput | None,
         None,
         "StorageClass of the brokers' volumes; by default one for the cloud of `kubernetes`, or else the "
         "cluster's default one.",

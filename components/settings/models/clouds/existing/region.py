@@ -9,14 +9,14 @@ from pydantic import Field
 
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import CidrInputs, TextInput
+from warren.components.settings.values import CidrInputs, ClassNameInput, TextInput
 from warren.components.shared.argument_names import name_key
 
 
 class StorageClass(Model):
     """The storage class of the brokers' volumes."""
 
-    name: TextInput | None = Field(
+    name: ClassNameInput | None = Field(
         default=None,
         description="Name of an existing StorageClass; the cluster's default one if left out.",
     )
