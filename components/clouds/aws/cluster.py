@@ -23,6 +23,7 @@ from warren.components.clouds.clusters.given_provider import (
 )
 from warren.components.clouds.clusters.keywords import (
     build_cluster_context,
+    inherit_protection,
     parse_cluster_arguments,
 )
 from warren.components.clouds.clusters.lookups import Ask, Lookups
@@ -139,6 +140,7 @@ class Cluster(ManagedCluster):
         parsed = _parse_arguments(
             name, arguments, pulumi.InvokeOutputOptions(provider=given), self._ask
         )
+        parsed = inherit_protection(parsed, opts)
         super().__init__("warren:aws:Cluster", name, None, build_object_options(opts))
         settings = self._add_default_api(parsed)
         self._inside = use_callers_provider(self, settings.account, settings.region, ask=self._ask)

@@ -30,6 +30,7 @@ from warren.components.clouds.clusters.given_provider import (
 )
 from warren.components.clouds.clusters.keywords import (
     build_cluster_context,
+    inherit_protection,
     parse_cluster_arguments,
 )
 from warren.components.clouds.clusters.lookups import Ask, Lookups
@@ -139,6 +140,7 @@ class Cluster(ManagedCluster):
         given = find_provider_in_options(opts, PACKAGE)
         self._lookups = Lookups("warren:azure:Cluster", name)
         parsed = _parse_arguments(name, arguments, given, self._ask)
+        parsed = inherit_protection(parsed, opts)
         super().__init__("warren:azure:Cluster", name, None, build_object_options(opts))
         api = parsed.api or Api.model_construct(public=False, authorized=[])
         settings: AksSettings = parsed.model_copy(update={"api": api})

@@ -19,6 +19,7 @@ from warren.components.settings.keywords.validation import (
 )
 from warren.components.settings.validation.model import Model
 from warren.components.shared.context import Context, shorten_name
+from warren.components.state.identity import wants_safeguard
 from warren.components.state.origin import find_cloud_origin
 
 _Model = TypeVar("_Model", bound=Model)
@@ -60,6 +61,13 @@ def parse_cluster_arguments(
             value = look_up_argument(component, name, key, partial(ask, key, lookup))
             values[key] = [value] if key in lists else value
     return parse_arguments(component, name, values, validate_by_model(model))
+
+
+def inherit_protection(settings: _Model, opts: pulumi.ResourceOptions | None) -> _Model:
+    """Returns the settings, in which `protect=False` of the options is the default of the argument."""
+    if wants_safeguard(opts) or "protect" in settings.model_fields_set:
+        return settings
+    return settings.model_copy(update={"protect": False})
 
 
 def look_up_argument(component: str, name: str, key: str, lookup: Lookup) -> pulumi.Output[Any]:
