@@ -203,3 +203,10 @@ def test_a_clouds_dns_checks_the_amqps_port_by_the_default_provider(cloud, argum
     assert {functools.reduce(dict.get, path, item.inputs) for item in stack.find(check)} == {5671}
     providers = {item.type for item in stack.resources if item.type.startswith("pulumi:providers:")}
     assert providers == {"pulumi:providers:kubernetes"}
+
+
+def test_the_laptops_program_needs_one_node_and_no_load_balancer():
+    config = {"east": "172.18.0.2", "west": "172.18.0.3"}
+    stack = testing.run_program(EXAMPLES / "laptop" / "__main__.py", config=config)
+    assert [item.inputs["spec"]["replicas"] for item in stack.find("StatefulSet")] == [1, 1]
+    assert "LoadBalancer" not in [item.inputs["spec"].get("type") for item in stack.find("Service")]
