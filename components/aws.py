@@ -43,7 +43,7 @@ class Dns(DnsBase):
     """
 
     ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AwsNaming)
-    CLOUD: ClassVar[str] = "aws"
+    _CLOUD: ClassVar[str] = "aws"
     _PACKAGE: ClassVar[str] = PACKAGE
 
     def __init__(
@@ -62,7 +62,7 @@ class Dns(DnsBase):
             failover: lets the global name follow the primary. Its members get their records without being in
                 `clusters`.
         """
-        self._create(name, (clusters, failover), arguments, opts, account=_look_up_account)
+        self._create(name, clusters, failover, arguments, opts, account=_look_up_account)
 
 
 def _look_up_account(opts: pulumi.InvokeOutputOptions) -> pulumi.Output[str]:

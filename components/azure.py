@@ -44,7 +44,7 @@ class Dns(DnsBase):
     """
 
     ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AzureNaming)
-    CLOUD: ClassVar[str] = "azure"
+    _CLOUD: ClassVar[str] = "azure"
     _PACKAGE: ClassVar[str] = PACKAGE
 
     def __init__(
@@ -65,7 +65,8 @@ class Dns(DnsBase):
         """
         self._create(
             name,
-            (clusters, failover),
+            clusters,
+            failover,
             arguments,
             opts,
             subscription=partial(_look_up_client, "subscription_id"),

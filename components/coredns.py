@@ -32,7 +32,7 @@ class Dns(DnsBase):
     """
 
     ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(CorednsNaming)
-    CLOUD: ClassVar[str] = "coredns"
+    _CLOUD: ClassVar[str] = "coredns"
 
     def __init__(
         self,
@@ -50,4 +50,4 @@ class Dns(DnsBase):
             failover: lets the global name follow the primary. Its members get their records without being in
                 `clusters`.
         """
-        self._create(name, (clusters, failover), arguments, opts)
+        self._create(name, clusters, failover, arguments, opts)

@@ -9,57 +9,44 @@ from typing import Any, ClassVar, Unpack
 
 import pulumi
 
-from warren.components import __version__
-from warren.components.backup import create_buckets
-from warren.components.clouds import Cloud, build_naming
-from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, order_regions
+from warren.components.estates.resources import EstateResources
 from warren.components.failover.failover import Failover
-from warren.components.guards import Owner, Protection, guard_component
+from warren.components.guards import Owner, guard_component
 from warren.components.guards.sample_values import check_sample_values
-from warren.components.links import LinkCertificates, LinkCertificatesArgs
-from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
-from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
-from warren.components.regions.deferred import DeferredOutputs
+from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.document_size import refuse_large
 from warren.components.regions.estate_settings import (
-    NAMING,
     EstateArgs,
     Providers,
     Secrets,
     parse_estate_arguments,
 )
-from warren.components.regions.peer import describe_peer
-from warren.components.regions.region import RegionParts, build_region_cloud
 from warren.components.regions.running_context import build_context
-from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
 from warren.components.settings.keywords.providers import find_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.arguments import EstateArguments
 from warren.components.settings.rules.primary_links import can_follow_primary
 from warren.components.settings.validation.model import Model
-from warren.components.settings.values import duration_seconds
-from warren.components.shared.context import MAX_COMMON_NAME_LENGTH, shorten_name
 from warren.components.shared.inputs import resolve_mapping
+from warren.components.shared.internals import HasInternals, get_internals
 from warren.components.shared.stack_outputs import (
-    NamesOutputs,
-    StackOutputs,
     serialize_outputs,
 )
 from warren.components.state.claims import get_declarations
 from warren.components.state.deployed import keep_deployed_providers
-from warren.components.state.identity import claim_identity
+from warren.components.state.identity import Identity, claim_identity
 from warren.components.state.namespaces import claim_estate_namespaces
 from warren.components.state.resources import ESTATE
-from warren.components.topology import Users, UsersArgs
-from warren.components.topology.declared import DECLARED, Declared
+from warren.components.topology.declared import DECLARED
 from warren.components.topology.given_passwords import check_passwords
 from warren.components.types import EstateKeywords
 
 __all__ = ["Estate", "EstateArgs", "build_context"]
 
 
-class Estate(pulumi.ComponentResource):
+class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
     """RabbitMQ in several regions, with links, replication, failover, DNS, monitoring and backups.
 
     The arguments are the keys of a stack file. An update that would lose messages is refused, and the
@@ -90,6 +77,7 @@ class Estate(pulumi.ComponentResource):
     ARGUMENTS: ClassVar[type[Model]] = EstateArguments
 
     regions: Mapping[str, RabbitMQCluster]
+    authority: CertificateAuthority
     ca: pulumi.Output[str]
     global_name: pulumi.Output[str]
     name_servers: pulumi.Output[Sequence[str]]
@@ -141,176 +129,41 @@ class Estate(pulumi.ComponentResource):
         }
         given = {**arguments, **{key: value for key, value in objects.items() if value is not None}}
         refuse_arguments("Estate", name, find_provider_outputs(("providers",), providers))
-        self._identity = identity = claim_identity(ESTATE, name, opts, (DECLARED, ""))
-        self._declared_by = "Estate" if args is None else None
+        identity = claim_identity(ESTATE, name, opts, (DECLARED, ""))
+        declared_by = "Estate" if args is None else None
         if args is None:
             args = parse_estate_arguments(name, given, opts, identity.name)
         else:
             text = "has no effect beside EstateArgs; pass all settings as keyword arguments"
             refuse_arguments("Estate", name, ((key, text) for key in given))
-            context = keep_deployed_providers(args.context, opts)
-            if context.prefix == f"{name}-":
-                context = replace(context, prefix=f"{identity.name}-")
-            settings = complete_settings(args.settings, context.stack, context.project)
-            args = replace(args, context=context, settings=settings)
-        brokers = [region.broker for region in args.settings.regions.values()]
-        users, passwords = args.settings.topology.users, passwords or args.passwords
-        args = replace(args, passwords=check_passwords("Estate", name, passwords, users, brokers))
+            args = _complete_args(args, identity, opts)
+        args = _check_passwords(name, args, passwords or args.passwords)
         taken = claim_estate_namespaces(name, args.settings, args.providers)
         refuse_arguments("Estate", name, taken)
         check_sample_values("Estate", name, arguments)
         refuse_large(args.context, args.settings)
+
         self._args = args
         get_declarations().add_settings(args.settings, args.context.prefix)
-        owner, opts = Owner("Estate", name, args.authority), identity.extend_options(opts)
+        owner = Owner("Estate", name, args.authority)
+        opts = identity.extend_options(opts)
         with guard_component(owner, args.context, args.settings, opts) as guarded:
             # The policies read a stack file's key from the config.
-            is_marked = args.settings.production and self._declared_by
+            is_marked = args.settings.production and declared_by
             super().__init__(ESTATE, name, {"production": True} if is_marked else None, guarded)
-            self._create_regions()
-        self._publish_outputs()
+            self._internals = EstateResources(self, identity.name, args, declared_by)
+        self._publish_outputs(identity)
 
-    def _create_regions(self) -> None:
-        args, child = self._args, pulumi.ResourceOptions(parent=self)
-        context, settings = args.context, args.settings
-        self.authority = args.authority or self._create_authority()
-        declared = {"topology": settings.topology, "links": settings.links, "dr": settings.dr}
-        Declared(self._identity.name, declared, child)
-        self.users = Users(
-            context.resource_name("users"),
-            UsersArgs(
-                declared=settings.topology.users,
-                regions=list(settings.regions),
-                given=args.passwords,
-                generations=settings.topology.password_generations,
-            ),
-            child,
-        )
-        certificates = LinkCertificates(
-            context.resource_name("links"),
-            LinkCertificatesArgs(links=settings.links, authority=self.authority, tls=settings.tls),
-            child,
-        )
-        clouds = {
-            region: build_region_cloud(region, context, spec, args.providers.get(region), self)
-            for region, spec in settings.regions.items()
-        }
-        with DeferredOutputs() as later:
-            has_name_servers = settings.naming and settings.naming.can_be_queried_directly()
-            self._stack = stack = SharedParts(
-                context,
-                settings,
-                self.authority,
-                self.users,
-                certificates,
-                args.receivers,
-                args.logins,
-                args.external_passwords,
-                args.backup_password,
-                create_buckets(context, settings, clouds),
-                args.external_certificates,
-                name_servers=later.create() if has_name_servers else [],
-                outputs_copy=later.create(),
-            )
-            self.regions = self._create_clusters(clouds, later)
-            self.naming = self._create_naming()
-            if self.naming and has_name_servers:
-                later.resolve(stack.name_servers, self.naming.name_servers)
-            copy = self._build_public_outputs()
-            if self._declared_by:
-                peers = {name: region.as_peer for name, region in self.regions.items()}
-                copy = replace(copy, client=stack.build_client_outputs(peers))
-            later.resolve(stack.outputs_copy, encode_public_outputs(copy))
-        self._add_protection(certificates)
-
-    def _create_clusters(
-        self, clouds: Mapping[str, Cloud], later: DeferredOutputs
-    ) -> dict[str, RabbitMQCluster]:
-        """Creates each region whole. The addresses of the regions after it are deferred Outputs."""
-        context, clusters = self._stack.context, dict[str, RabbitMQCluster]()
-        peers = {
-            name: describe_peer(
-                context.host(name), spec, clouds[name], later.create(), later.create()
-            )
-            for name, spec in self._stack.settings.regions.items()
-        }
-        for name, peer in peers.items():
-            clusters[name] = cluster = EstateRegion(
-                context.resource_name(name),
-                RegionParts(name, self._stack, clouds[name], peers),
-                pulumi.ResourceOptions(parent=self),
-            )
-            later.resolve(peer.endpoint.host, cluster.broker.host)
-            later.resolve(peer.hosts, cluster.broker.hosts)
-        return clusters
-
-    def _create_authority(self) -> CertificateAuthority:
-        context = self._args.context
-        name = f"{context.project} {context.stack} {context.resource_name('CA')}"
-        return CertificateAuthority(
-            context.resource_name("ca"),
-            CertificateAuthorityArgs(
-                common_name=shorten_name(name, MAX_COMMON_NAME_LENGTH),
-                validity_hours=duration_seconds(self._args.settings.tls.ca_validity) // 3600,
-            ),
-            pulumi.ResourceOptions(parent=self),
-        )
-
-    def _publish_outputs(self) -> None:
+    def _publish_outputs(self, identity: Identity) -> None:
+        naming = self._internals.naming
+        self.regions = self._internals.clusters
+        self.authority = self._internals.authority
         self.ca = self.authority.certificate
         self.global_name = pulumi.Output.from_input(self._args.context.global_name)
-        self.name_servers = (
-            self.naming.name_servers if self.naming else pulumi.Output.from_input([])
-        )
-        self.passwords = pulumi.Output.secret(resolve_mapping(self.users.shared))
-        self.reference = resolve_mapping(self._list_references())
-        self.register_outputs({"regions": sorted(self.regions), **self._identity.outputs})
-
-    def _list_references(self) -> dict[str, pulumi.Input[Mapping[str, Any]]]:
-        witness = self._args.settings.bare_witness
-        return {
-            name: one.as_reference.entries for name, one in self.regions.items() if name != witness
-        }
-
-    def _add_protection(self, certificates: LinkCertificates) -> None:
-        parts: list[object] = [self.authority, self.users, certificates]
-        for region in self.regions.values():
-            parts += [region, region.cloud]
-        parts.append(self.naming)
-        protect = any(region.protect for region in self._args.settings.regions.values())
-        protected = [part for part in parts if protect and isinstance(part, pulumi.Resource)]
-        Protection(
-            self._args.context.resource_name("all-messages-and-passwords"),
-            pulumi.ResourceOptions(parent=self, protect=protect or None, depends_on=protected),
-        )
-
-    def _create_naming(self) -> Naming | None:
-        settings = self._args.settings
-        if settings.naming is None:
-            return None
-        given = self._args.providers.get(NAMING)
-        return build_naming(
-            self._args.context.resource_name("names"),
-            settings.naming,
-            NamingArgs(
-                context=self._args.context,
-                regions={
-                    name: region.address(settings.naming) for name, region in self.regions.items()
-                },
-                order=order_regions(settings.naming, settings.dr),
-                protect=any(region.protect for region in settings.regions.values()),
-                clusters={name: region.cluster() for name, region in self.regions.items()},
-                following=self._build_primary_following(),
-            ),
-            pulumi.ResourceOptions(parent=self, providers=[given] if given else None),
-        )
-
-    def _build_primary_following(self) -> PrimaryFollowing | None:
-        dr = self._args.settings.dr
-        if not dr.fence:
-            return None
-        pages = {name: self.regions[name].primary_endpoint for name in dr.candidates}
-        return PrimaryFollowing(dr.primary, pages, self.authority.certificate)
+        self.name_servers = naming.name_servers if naming else pulumi.Output.from_input([])
+        self.passwords = pulumi.Output.secret(resolve_mapping(self._internals.users.shared))
+        self.reference = resolve_mapping(self._internals.list_references())
+        self.register_outputs({"regions": sorted(self.regions), **identity.outputs})
 
     @functools.cached_property
     def failover(self) -> Failover:
@@ -329,7 +182,7 @@ class Estate(pulumi.ComponentResource):
         dr = settings.dr
         exclude: Any = dr.exclude
         roles = Failover(primary=dr.primary, standby=dr.standby, exclude=exclude)
-        roles.clusters.update({name: self.regions[name] for name in dr.candidates})
+        get_internals(roles).clusters.update({name: self.regions[name] for name in dr.candidates})
         return roles
 
     def exports(self) -> dict[str, pulumi.Input[Any]]:
@@ -337,26 +190,24 @@ class Estate(pulumi.ComponentResource):
 
         `users` also has the primary's operators, for programs from before each region had different ones.
         """
-        exported: dict[str, Any] = serialize_outputs(self.outputs())
-        exported["users"] |= self.users.operators[self._args.settings.dr.primary]
+        exported: dict[str, Any] = serialize_outputs(self._internals.outputs())
+        exported["users"] |= self._internals.users.operators[self._args.settings.dr.primary]
         secret = {key: pulumi.Output.secret(exported[key]) for key in ("users", "operators")}
-        return {**exported, **secret, "reference": self._list_references()}
+        return {**exported, **secret, "reference": self._internals.list_references()}
 
-    def outputs(self) -> StackOutputs[pulumi.Input[str]]:
-        """Returns the stack's outputs, which `warren status` and clients use."""
-        peers = {name: region.as_peer for name, region in self.regions.items()}
-        return replace(
-            self._build_public_outputs(),
-            users=self.users.shared,
-            operators=self.users.operators,
-            client=self._stack.build_client_outputs(peers),
-            version=__version__,
-        )
 
-    def _build_public_outputs(self) -> StackOutputs[pulumi.Input[str]]:
-        dr, naming = self._args.settings.dr, self.naming
-        return self._stack.build_public_outputs(
-            {name: region.outputs(dr.role(name)) for name, region in self.regions.items()},
-            self._declared_by,
-            NamesOutputs(naming.global_name, naming.name_servers) if naming else None,
-        )
+def _complete_args(
+    args: EstateArgs, identity: Identity, opts: pulumi.ResourceOptions | None
+) -> EstateArgs:
+    """Fits the arguments of a stack file, or of an earlier release's program, to what is deployed."""
+    context = keep_deployed_providers(args.context, opts)
+    if context.prefix == f"{identity.given_name}-":
+        context = replace(context, prefix=f"{identity.name}-")
+    settings = complete_settings(args.settings, context.stack, context.project)
+    return replace(args, context=context, settings=settings)
+
+
+def _check_passwords(name: str, args: EstateArgs, passwords: Secrets) -> EstateArgs:
+    brokers = [region.broker for region in args.settings.regions.values()]
+    checked = check_passwords("Estate", name, passwords, args.settings.topology.users, brokers)
+    return replace(args, passwords=checked)

@@ -43,7 +43,7 @@ class Dns(DnsBase):
     """
 
     ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(GcpNaming)
-    CLOUD: ClassVar[str] = "gcp"
+    _CLOUD: ClassVar[str] = "gcp"
     _PACKAGE: ClassVar[str] = PACKAGE
 
     def __init__(
@@ -67,7 +67,8 @@ class Dns(DnsBase):
         check = {"interval": 30, **check} if isinstance(check, Mapping) else check
         self._create(
             name,
-            (clusters, failover),
+            clusters,
+            failover,
             {**arguments, "health_check": check},
             opts,
             project=_look_up_project,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import ClassVar, Unpack
+from typing import Any, ClassVar, Unpack
 
 import pulumi
 
@@ -14,12 +14,17 @@ from warren.components.link import Link
 from warren.components.prometheus import configuration as prometheus
 from warren.components.prometheus.build import build_monitoring
 from warren.components.prometheus.contract import build_monitoring_args
-from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.region import RegionResources
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments, validate_secret_names
 from warren.components.settings.models.arguments import MonitoringArguments
+from warren.components.settings.models.monitoring import Monitoring as MonitoringSettings
+from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.validation.model import Finding, Loc, Model
+from warren.components.shared.internals import get_internals
+from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.state.claims import get_declarations
 from warren.components.types import MonitoringKeywords
 from warren.components.virtual_host import VirtualHost
@@ -31,9 +36,12 @@ class Monitoring(pulumi.ComponentResource):
     Create it after the cluster's vhosts and links: the rules alert on a queue or link that is missing. A
     member of a `Failover` also gets the alerts of the replication and the roles.
 
-        team = {"name": "team", "kind": "slack", "channel": "#rabbitmq"}
-        secrets = {"team": config.require_secret("slackUrl")}
-        Monitoring("east", cluster=east, receivers=[team], receiver_secrets=secrets)
+        Monitoring(
+            "east",
+            cluster=east,
+            receivers=[{"name": "team", "kind": "slack", "channel": "#rabbitmq"}],
+            receiver_secrets={"team": config.require_secret("slackUrl")},
+        )
 
     Attributes:
         prometheus: Prometheus' URL inside the Kubernetes cluster; empty with the kind `operator`.
@@ -67,45 +75,34 @@ class Monitoring(pulumi.ComponentResource):
             links: the links that get rules; by default all that the cluster has so far.
             receiver_secrets: the password or URL of each receiver that needs one, by its name.
         """
-        places: dict[str, Loc] = {key: ("monitoring", key) for key in self.ARGUMENTS.model_fields}
         refuse_provider_outputs("Monitoring", name, opts)
         refuse_arguments("Monitoring", name, _validate_cluster(cluster))
-        region, own = cluster.region, cluster.settings
-        others = {
-            **describe_clusters({region: own.regions[region]}),
-            "tls": own.tls.model_copy(update={"link_generations": {}}),
-            "monitoring": {"kind": "own"},
-        }
-        parser = StackArguments("Monitoring", name, self.ARGUMENTS, places, others, ("monitoring",))
-        monitoring = parser.parse(arguments).monitoring
-        check_sample_values("Monitoring", name, arguments)
-        needed = dict.fromkeys(monitoring.secrets, "this receiver needs a secret")
-        parser.refuse(validate_secret_names("receiver_secrets", receiver_secrets or {}, needed))
+        region = get_internals(cluster)
+        secrets = receiver_secrets or {}
+        monitoring = _parse_settings(name, region, arguments, secrets)
+
         super().__init__(
             "warren:index:Monitoring", name, None, build_object_options(allow_renewals(opts))
         )
-        additions = cluster.additions
-        additions.monitoring = name
-        get_declarations().remote_writes[region] = list(monitoring.list_remote_writes(region))
-        chosen = additions.vhosts.keys() if vhosts is None else {vhost.vhost for vhost in vhosts}
-        declared = {key: vhost for key, vhost in sorted(additions.vhosts.items()) if key in chosen}
-        topology = own.topology.model_copy(update={"vhosts": declared})
-        added = (
-            additions.links if links is None else [one for link in links for one in link.watched]
-        )
+        region.additions.monitoring = name
+        remote_writes = list(monitoring.list_remote_writes(region.region))
+        get_declarations().remote_writes[region.region] = remote_writes
+        topology = _select_vhosts(region, vhosts)
         args = build_monitoring_args(
-            region,
-            cluster.context,
-            own.model_copy(update={"monitoring": monitoring, "topology": topology}),
-            sorted([*cluster.watched_links, *added], key=lambda link: link.name),
-            cluster.cloud,
-            cluster.authority,
-            {key: pulumi.Output.secret(value) for key, value in (receiver_secrets or {}).items()},
+            region.region,
+            region.context,
+            region.settings.model_copy(update={"monitoring": monitoring, "topology": topology}),
+            _select_links(region, links),
+            region.cloud,
+            region.authority,
+            {key: pulumi.Output.secret(value) for key, value in secrets.items()},
         )
-        build_monitoring(name, args, cluster.as_reference.build_options(self))
+        build_monitoring(name, args, region.as_reference.build_options(self))
+        self._publish_outputs(monitoring, region.context.namespace)
 
+    def _publish_outputs(self, monitoring: MonitoringSettings, namespace: str) -> None:
         def locate(service: str, port: int) -> pulumi.Output[str]:
-            host = prometheus.service_host(service, cluster.context.namespace)
+            host = prometheus.service_host(service, namespace)
             return pulumi.Output.from_input(
                 f"https://{host}:{port}" if monitoring.kind == "own" else ""
             )
@@ -115,16 +112,51 @@ class Monitoring(pulumi.ComponentResource):
         self.register_outputs({"prometheus": self.prometheus, "alertmanager": self.alertmanager})
 
 
+def _parse_settings(
+    name: str, region: RegionResources, arguments: Mapping[str, Any], secrets: Mapping[str, object]
+) -> MonitoringSettings:
+    places: dict[str, Loc] = {key: ("monitoring", key) for key in MonitoringArguments.model_fields}
+    others = {
+        **describe_clusters({region.region: region.settings.regions[region.region]}),
+        "tls": region.settings.tls.model_copy(update={"link_generations": {}}),
+        "monitoring": {"kind": "own"},
+    }
+    parser = StackArguments(
+        "Monitoring", name, MonitoringArguments, places, others, ("monitoring",)
+    )
+    monitoring = parser.parse(arguments).monitoring
+    check_sample_values("Monitoring", name, arguments)
+    needed = dict.fromkeys(monitoring.secrets, "this receiver needs a secret")
+    parser.refuse(validate_secret_names("receiver_secrets", secrets, needed))
+    return monitoring
+
+
+def _select_vhosts(region: RegionResources, vhosts: Sequence[VirtualHost] | None) -> Topology:
+    added = region.additions.vhosts
+    names = added.keys() if vhosts is None else {get_internals(vhost).vhost for vhost in vhosts}
+    selected = {name: added[name] for name in sorted(added) if name in names}
+    return region.settings.topology.model_copy(update={"vhosts": selected})
+
+
+def _select_links(region: RegionResources, links: Sequence[Link] | None) -> list[WatchedLink]:
+    added = region.additions.links
+    if links is not None:
+        added = [watched for link in links for watched in link.watched]
+    return sorted([*region.stack.watched_links, *added], key=lambda link: link.name)
+
+
 def _validate_cluster(cluster: object) -> Iterator[Finding]:
     if not isinstance(cluster, RabbitMQCluster):
         yield "cluster", "should be a RabbitMQCluster of this program"
-    elif isinstance(cluster, EstateRegion):
+        return
+    region = get_internals(cluster)
+    if region.is_in_estate:
         yield (
             "cluster",
-            f"{cluster.region} is a region of an Estate; write the estate's `monitoring`",
+            f"{region.region} is a region of an Estate; write the estate's `monitoring`",
         )
-    elif (other := cluster.additions.monitoring) is not None:
+    elif (other := region.additions.monitoring) is not None:
         yield (
             "cluster",
-            f"{cluster.region} already has Monitoring({other!r}); add receivers to that one",
+            f"{region.region} already has Monitoring({other!r}); add receivers to that one",
         )

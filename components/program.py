@@ -65,7 +65,8 @@ def _check_placeholders(settings: Settings) -> None:
 
     A stack that exists is never refused, since the update may be a failover.
     """
-    fatal, state = list(find_fatal_placeholders(settings)), read_state_once()
+    fatal = list(find_fatal_placeholders(settings))
+    state = read_state_once()
     if fatal and not (state and state.select_below({ESTATE})):
         raise build_settings_error(f"Pulumi.{pulumi.get_stack()}.yaml", format_findings(fatal))
     for line in format_findings([*fatal, *find_sample_ranges(settings)]):

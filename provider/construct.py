@@ -18,6 +18,7 @@ from provider.inputs import resolve_inputs
 from provider.public_classes import CLASSES, import_component, name_type_token
 from warren.components import ClusterReference, Failover
 from warren.components.settings import SettingsError
+from warren.components.shared.internals import get_internals
 
 _NAMES = {name_type_token(name): name for name in CLASSES}
 
@@ -87,7 +88,7 @@ def _build_failover(name: str, class_name: str, given: Mapping[str, Any]) -> Fai
     """Other languages construct each component by itself, so a member can't wait for the others."""
     failover = Failover(**given)
     own = name if class_name == "RabbitMQCluster" else None
-    if unknown := [member for member in failover.missing if member != own]:
+    if unknown := [member for member in get_internals(failover).missing if member != own]:
         raise pulumi.RunError(
             f"{class_name}({name!r}): failover.peers lacks {' and '.join(unknown)}. Add each member's output "
             "`peer` there, as plain values: see docs/components.md#other-languages."

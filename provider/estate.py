@@ -9,6 +9,7 @@ import pulumi
 from warren import components
 from warren.components.regions.estate_settings import parse_estate_arguments
 from warren.components.settings.running import refuse_empty_passphrase
+from warren.components.shared.internals import get_internals
 from warren.components.shared.stack_outputs import serialize_outputs
 
 _unprefixed: dict[str, str] = {}
@@ -33,7 +34,7 @@ class Estate(pulumi.ComponentResource):
         super().__init__("warren:index:Estate", name, None, opts)
         # By `args`, so that what an earlier release has deployed keeps its providers.
         estate = components.Estate(name, args, pulumi.ResourceOptions(parent=self))
-        found = estate.outputs()
+        found = get_internals(estate).outputs()
         outputs: dict[str, pulumi.Input[Any]] = {
             "ca": estate.ca,
             "links": serialize_outputs(found.links),

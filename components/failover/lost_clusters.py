@@ -11,6 +11,7 @@ from warren.components.settings.keywords.validation import build_argument_error,
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.state.claims import get_claims
 from warren.components.state.failover import get_outage
+from warren.components.state.identity import get_identities
 from warren.components.state.resources import CLUSTER
 
 
@@ -61,5 +62,5 @@ def list_earlier_clusters() -> list[str]:
 
 
 def _list_clusters() -> list[str]:
-    identities = get_claims().identities.items()
+    identities = get_identities().latest.items()
     return [identity.name for (type_, _), identity in identities if type_ == CLUSTER]

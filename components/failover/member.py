@@ -10,11 +10,12 @@ import pulumi
 
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
 from warren.components.failover import member_rules
-from warren.components.failover.failover import Failover, describe_stand_in
+from warren.components.failover.group import FailoverGroup, describe_stand_in
 from warren.components.guards.members import Membership
 from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.rabbitmq.certificates.authority import get_root
 from warren.components.regions.peer import Peer, describe_peer
-from warren.components.regions.region import RegionComponent
+from warren.components.regions.region import RegionComponent, RegionResources
 from warren.components.regions.running_context import build_context
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
@@ -25,6 +26,7 @@ from warren.components.settings.rules.synchronous import list_synchronous_warnin
 from warren.components.settings.rules.tested_series import list_series_warnings
 from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.inputs import as_input_list
+from warren.components.shared.internals import get_internals
 from warren.components.shared.stack_outputs import RegionOutputs
 from warren.components.state.claims import get_claims
 from warren.components.state.deployed import read_state_once
@@ -52,7 +54,7 @@ class Member:
 
     def __init__(
         self,
-        failover: Failover,
+        failover: FailoverGroup,
         parser: StackArguments,
         identity: Identity,
         own: Settings,
@@ -60,8 +62,11 @@ class Member:
         opts: pulumi.ResourceOptions | None,
     ) -> None:
         parser.refuse(member_rules.validate_member(failover, identity, own, authority, opts))
-        self._failover, self._parser, self._region = failover, parser, identity.name
-        self._peers = peers = member_rules.select_peers(failover, identity.name)
+        self._failover = failover
+        self._parser = parser
+        self._region = identity.name
+        peers = member_rules.select_peers(failover, identity.name)
+        self._peers = peers
         # Without a state, a CA is always about to be made, though the stack may have it.
         self._checks_ca = bool(peers) and read_state_once() is not None
         if self._checks_ca and authority is None and not identity.urns:
@@ -79,7 +84,8 @@ class Member:
 
     def describe_peers(self) -> dict[str, Peer]:
         """Returns the other members."""
-        own, peers = self.settings.regions[self._region], dict[str, Peer]()
+        own = self.settings.regions[self._region]
+        peers: dict[str, Peer] = {}
         for name in self.settings.regions.keys() - {self._region}:
             server_name = self.context.host(name)
             if record := self._peers.get(name):
@@ -112,15 +118,19 @@ class Member:
                 outputs[name] = self._members.get_outputs(name)
         return outputs
 
-    def list_local_members(self) -> list[RegionComponent]:
+    def list_local_members(self) -> list[RegionResources]:
         """Returns the created members that this one does not know by their records, itself last."""
-        return [one for name, one in self._failover.clusters.items() if name not in self._peers]
+        return [
+            cluster for name, cluster in self._failover.regions.items() if name not in self._peers
+        ]
 
-    def complete(self, cluster: RegionComponent) -> None:
+    def complete(self, component: RegionComponent) -> None:
         """Adds the created cluster to its `Failover`."""
-        settings, region = self.settings, self._region
-        self._failover.clusters[region] = cluster
-        if self._checks_ca and cluster.authority.root is not None:
+        settings = self.settings
+        region = self._region
+        cluster = get_internals(component)
+        self._failover.clusters[region] = component
+        if self._checks_ca and get_root(cluster.authority) is not None:
             # The cluster's own CA is its child, so the cluster can't wait for this check.
             pulumi.Output.from_input(self._check_authority(cluster.authority))
         if self.membership.is_last:
@@ -144,17 +154,18 @@ def _warn(list_warnings: Callable[[Settings], Iterable[str]], settings: Settings
             pulumi.log.warn(f"Failover: {text}")
 
 
-def _warn_of_synchronous_queues(cluster: RegionComponent) -> None:
+def _warn_of_synchronous_queues(cluster: RegionResources) -> None:
     """Compares them with the vhosts that the program has added."""
     topology = cluster.settings.topology.model_copy(update={"vhosts": cluster.additions.vhosts})
     _warn(list_synchronous_warnings, cluster.settings.model_copy(update={"topology": topology}))
 
 
 def describe_peer_record(
-    cluster: RegionComponent, has_role: bool
+    cluster: RegionResources, has_role: bool
 ) -> pulumi.Output[Mapping[str, Any]]:
     """Returns a cluster's `PeerRecord` as plain data."""
-    settings, broker = cluster.settings, cluster.broker
+    settings = cluster.settings
+    broker = cluster.broker
     spec = settings.regions[cluster.region]
     digest = cluster.authority.certificate.apply(member_rules.compute_ca_digest)
     record: dict[str, Any] = {

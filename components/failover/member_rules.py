@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pulumi
 
-from warren.components.failover.failover import Failover
+from warren.components.failover.group import FailoverGroup
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.regions.backups import assume_storage
 from warren.components.settings import Settings
@@ -20,7 +20,7 @@ from warren.components.state.identity import Identity
 
 
 def validate_member(
-    failover: Failover,
+    failover: FailoverGroup,
     identity: Identity,
     own: Settings,
     authority: CertificateAuthority | None,
@@ -41,8 +41,8 @@ def validate_member(
     others = {
         **{name: (peer.domain, peer.namespace) for name, peer in peers.items()},
         **{
-            name: (one.settings.domain, one.settings.namespace)
-            for name, one in failover.clusters.items()
+            name: (cluster.settings.domain, cluster.settings.namespace)
+            for name, cluster in failover.regions.items()
         },
     }
     for name, values in others.items():
@@ -50,7 +50,7 @@ def validate_member(
             if theirs not in (None, getattr(own, key)):
                 yield key, f"the member {name} has '{theirs}', and all members need the same"
     yield from _validate_authority(failover, identity, authority)
-    for name, cluster in list(failover.clusters.items())[:1]:
+    for name, cluster in list(failover.regions.items())[:1]:
         if (own.backup is None) != (cluster.settings.backup is None):
             yield (
                 "backup",
@@ -68,13 +68,14 @@ def validate_member(
             )
 
 
-def select_peers(failover: Failover, region: str) -> dict[str, PeerRecord]:
+def select_peers(failover: FailoverGroup, region: str) -> dict[str, PeerRecord]:
     """Returns the members that a cluster knows by their records."""
     return {name: peer for name, peer in failover.peers.items() if name != region}
 
 
-def _validate_name(failover: Failover, identity: Identity) -> Iterator[Finding]:
-    region, members = identity.name, failover.dr.voters
+def _validate_name(failover: FailoverGroup, identity: Identity) -> Iterator[Finding]:
+    region = identity.name
+    members = failover.dr.voters
     if region in failover.clusters:
         yield (
             "failover",
@@ -93,9 +94,9 @@ def _validate_name(failover: Failover, identity: Identity) -> Iterator[Finding]:
 
 
 def _validate_authority(
-    failover: Failover, identity: Identity, authority: CertificateAuthority | None
+    failover: FailoverGroup, identity: Identity, authority: CertificateAuthority | None
 ) -> Iterator[Finding]:
-    for name, cluster in list(failover.clusters.items())[:1]:
+    for name, cluster in list(failover.regions.items())[:1]:
         if authority is not cluster.authority:
             advice = f"pass authority={name.replace('-', '_')}.authority"
             if identity.urns:
@@ -106,7 +107,9 @@ def _validate_authority(
             yield "authority", f"all members need the CA of {name}; {advice}"
 
 
-def _find_contradictions(failover: Failover, peers: Mapping[str, PeerRecord]) -> Iterator[Finding]:
+def _find_contradictions(
+    failover: FailoverGroup, peers: Mapping[str, PeerRecord]
+) -> Iterator[Finding]:
     dr = failover.dr
     for name, peer in peers.items():
         if peer.epoch == dr.epoch and peer.primary not in (None, dr.primary):
@@ -117,7 +120,7 @@ def _find_contradictions(failover: Failover, peers: Mapping[str, PeerRecord]) ->
             )
 
 
-def add_members(failover: Failover, parser: StackArguments, own: Settings) -> Settings:
+def add_members(failover: FailoverGroup, parser: StackArguments, own: Settings) -> Settings:
     """Returns a cluster's settings with the other members as regions, after the rules between regions."""
     region = own.dr.primary
     spec = own.regions[region]

@@ -41,7 +41,8 @@ class Members:
     """
 
     def __init__(self, names: Sequence[str]) -> None:
-        self._missing, self._later = list(names), DeferredOutputs()
+        self._missing = list(names)
+        self._later = DeferredOutputs()
         self._fields: dict[str, dict[str, Any]] = {
             name: {key: self._later.create() for key in _FIELDS} for name in names
         }
@@ -106,7 +107,8 @@ class Members:
         """Lets all resources of the members fail, and keeps the program's other components back."""
         if self.is_complete:
             return
-        claims, explained = get_claims(), explain_error(error)
+        claims = get_claims()
+        explained = explain_error(error)
         claims.refusal = claims.refusal or explained
         self._complete.set_exception(explained)
         self._later.fail(explained)

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import pulumi
 
-from warren.components.failover.failover import Failover
+from warren.components.failover.group import FailoverGroup
 from warren.components.rabbitmq.cluster_reference import ClusterFacts
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.topology.topology import Topology
@@ -20,18 +20,18 @@ class OmittedMembers:
 
     Args:
         clusters: the names of the vhost's clusters.
-        failovers: that of each cluster, or None.
+        failovers: that of each cluster that is a member.
 
     Attributes:
         elsewhere: those that other stacks deploy, each with the same vhost.
     """
 
     def __init__(
-        self, vhost: str, clusters: Collection[str], failovers: Iterable[Failover | None]
+        self, vhost: str, clusters: Collection[str], failovers: Iterable[FailoverGroup]
     ) -> None:
         self.elsewhere: list[str] = []
         self._here: list[str] = []
-        for failover in dict.fromkeys(filter(None, failovers)):
+        for failover in dict.fromkeys(failovers):
             candidates = failover.dr.candidates
             is_excluded = list_exclusions(failover.dr, Topology()).get(vhost, []) is None
             if is_excluded or not {*candidates} & {*clusters}:
@@ -53,8 +53,8 @@ def warn_of_omitted_regions(
     """Warns of an estate's standby that gets a vhost from the primary alone."""
 
     def warn(known: Sequence[ClusterFacts]) -> None:
-        candidates = {name for one in known for name in one.candidates}
-        for name in sorted(candidates - {one.region for one in known}):
+        candidates = {name for cluster in known for name in cluster.candidates}
+        for name in sorted(candidates - {cluster.region for cluster in known}):
             pulumi.log.warn(f"clusters lacks {name}, {_CONSEQUENCE}; add {name}", vhost)
 
     pulumi.Output.all(*facts).apply(warn)

@@ -48,7 +48,8 @@ def adopt_object(
 
     Whatever an adoption has added stays, so that the next preview is empty.
     """
-    urn, attempts = state.objects.get(key), state.unfinished.creations.get(key, ())
+    urn = state.objects.get(key)
+    attempts = state.unfinished.creations.get(key, ())
     deployed = state.outputs[urn] if urn else {}
     is_created = urn is None or urn in state.unfinished.deleted or is_postponed(deployed)
     may_exist = read_placeholder(deployed) == UNSETTLED or (is_created and bool(attempts))
@@ -66,9 +67,11 @@ def adopt_object(
     if not may_exist and ResourceKey((_ADOPTION, PROVIDER), name) not in state.objects:
         return None
     adopter = _create_adopter(name, provider)
-    properties, options = _keep_manager(args.props, deployed), copy.copy(args.opts)
+    properties = _keep_manager(args.props, deployed)
+    options = copy.copy(args.opts)
     if may_exist:
-        options.provider, options.providers = adopter, None
+        options.provider = adopter
+        options.providers = None
         # They are immutable, and `ignore_changes` has no effect on a creation.
         if key.type == STATEFUL_SET and (
             claims := read_property(deployed, "spec", "volumeClaimTemplates")
@@ -78,9 +81,11 @@ def adopt_object(
 
 
 def _warn_of_left_jobs(resource: str, earlier: Sequence[Mapping[str, Any]]) -> None:
-    places = [read_fields(one.get("metadata")) for one in earlier]
+    places = [read_fields(outputs.get("metadata")) for outputs in earlier]
     if named := {
-        one["name"]: one["namespace"] for one in places if one.keys() >= {"name", "namespace"}
+        place["name"]: place["namespace"]
+        for place in places
+        if place.keys() >= {"name", "namespace"}
     }:
         pulumi.log.warn(
             f"{resource}: an earlier update has left this Job unfinished, so a new Job runs. To delete the "
@@ -126,8 +131,8 @@ def _rename(
     """Adds a number to the name. Pulumi itself gives another name to a Job that has none."""
     names = [
         name
-        for one in earlier
-        if (name := read_property(one, "metadata", "name") or one.get("name"))
+        for outputs in earlier
+        if (name := read_property(outputs, "metadata", "name") or outputs.get("name"))
     ]
     numbers = [int(found[1]) for name in names if (found := re.search(r"-r(\d+)$", name))]
     number = max(numbers, default=0) + may_exist

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from warren.components.guards.losses import Loss
 from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.rabbitmq.certificates.authority import get_root
 from warren.components.state.authorities import list_signers
 from warren.components.state.deployed import DeployedState
 from warren.components.state.resources import (
@@ -50,7 +51,7 @@ def find_authority_change(
         if all(key in deployed for key in own):
             return
         kept = []
-    elif authority.root is None:
+    elif get_root(authority) is None:
         return
     else:
         kept = list(_list_kept_certificates(authority, state))
@@ -65,7 +66,7 @@ async def find_given_authority_change(
 
     A certificate that a preview does not know is about to be made, and so is another one.
     """
-    if authority is None or authority.root is not None or not list_signers(deployed):
+    if authority is None or get_root(authority) is not None or not list_signers(deployed):
         return None
     certificate = await authority.certificate.future()
     return _describe_change(deployed, [certificate] if certificate else [])
@@ -73,8 +74,9 @@ async def find_given_authority_change(
 
 def _list_kept_certificates(authority: CertificateAuthority, state: DeployedState) -> Iterator[str]:
     """Yields the deployed certificate of a generated CA, unless its arguments replace it."""
-    assert authority.root is not None  # noqa: S101 - by the caller
-    name, args = authority.root
+    root = get_root(authority)
+    assert root is not None  # noqa: S101 - by the caller
+    name, args = root
     for text, outputs in state.outputs.items():
         urn = Urn.parse(text)
         if (

@@ -38,14 +38,14 @@ def find_removed_vhosts(documents: _Documents, settings: Settings) -> Iterator[L
 
 def read_deployed_role(documents: _Documents) -> tuple[int, str] | None:
     """Returns the highest deployed epoch and its primary; None without fencing, or with active-active."""
-    fences = [one for one in _list_fences(documents) if "primary" in one]
-    return max(((int(one["epoch"]), str(one["primary"])) for one in fences), default=None)
+    fences = [fence for fence in _list_fences(documents) if "primary" in fence]
+    return max(((int(fence["epoch"]), str(fence["primary"])) for fence in fences), default=None)
 
 
 def read_deployed_epoch(documents: _Documents) -> int | None:
     """Returns the highest deployed epoch, with active-active too; None without fencing."""
     return max(
-        (int(one["epoch"]) for one in _list_fences(documents) if "epoch" in one), default=None
+        (int(fence["epoch"]) for fence in _list_fences(documents) if "epoch" in fence), default=None
     )
 
 
@@ -79,7 +79,11 @@ def describe_promotion(
     if dr.epoch <= epoch or dr.primary == primary or live_role == (dr.epoch, dr.primary):
         return
     modules = ("warren_agent_promotion.erl", "warden_promotion.erl")
-    files = [name for one in deployed.values() for name in read_fields(read_property(one, "data"))]
+    files = [
+        name
+        for outputs in deployed.values()
+        for name in read_fields(read_property(outputs, "data"))
+    ]
     if not any(name in modules or is_archive_of("warren_agent", name) for name in files):
         yield (
             f"{name_key('warren:dr.primary')}: the agents are of an earlier release. Unless a command has "

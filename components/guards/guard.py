@@ -22,7 +22,7 @@ from warren.components.state.deployed import (
     read_state_once,
 )
 from warren.components.state.failover import declare_roles
-from warren.components.state.identity import wants_safeguard
+from warren.components.state.identity import get_identities, wants_safeguard
 from warren.components.state.resources import (
     CLUSTER,
     ESTATE,
@@ -78,7 +78,7 @@ def guard_component(
     with _guard(context, settings, owner) as options:
         yield opts.merge(options)
     is_estate = owner.kind == "Estate"
-    if identity := get_claims().identities.get((ESTATE if is_estate else CLUSTER, owner.name)):
+    if identity := get_identities().latest.get((ESTATE if is_estate else CLUSTER, owner.name)):
         is_declined = all(
             "protect" in region.model_fields_set and not region.protect
             for region in settings.regions.values()
@@ -98,18 +98,19 @@ def _guard(
     live_role: tuple[int, str] | None = None,
 ) -> Generator[pulumi.ResourceOptions]:
     state, claims = read_state_once(), get_claims()
-    if state is None:
+
+    def end_program() -> None:
+        get_identities().mark_checked()
+        if state is not None:
+            check_unclaimed(state, claims, describe_acceptance(owner))
         # An offline plan has to show the same safeguards as the update.
-        claims.check_at_end(lambda: safeguard_additions(DeployedState({}), claims))
+        safeguard_additions(state or DeployedState({}), claims)
+
+    claims.check_at_end(end_program)
+    if state is None:
         yield pulumi.ResourceOptions(transformations=None if owner else [_mark_block])
         return
     claims.accepted.update(accepted, settings.accept_loss)
-
-    def end_program() -> None:
-        check_unclaimed(state, claims, describe_acceptance(owner))
-        safeguard_additions(state, claims)
-
-    claims.check_at_end(end_program)
     peers = owner.member.peers if owner and owner.member else ()
     outage = declare_roles(settings.dr, context.prefix, peers, live_role[0] if live_role else 0)
     if outage.is_failover:

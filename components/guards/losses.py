@@ -137,12 +137,14 @@ def _has_other_storage(outputs: _Outputs, new: PlannedResource) -> bool:
         read_property(side, "spec", "volumeClaimTemplates", 0, "spec")
         for side in (outputs, new.inputs)
     )
-    sizes = [read_property(one, "resources", "requests", "storage") for one in (current, wanted)]
+    sizes = [
+        read_property(claim, "resources", "requests", "storage") for claim in (current, wanted)
+    ]
     if None not in sizes and parse_quantity(sizes[0]) != parse_quantity(sizes[1]):
         return True
     if isinstance(read_fields(wanted).get("storage_class_name"), pulumi.Output):
         return False  # the class is not known yet
-    classes = [read_property(one, "storageClassName") or "default" for one in (current, wanted)]
+    classes = [read_property(claim, "storageClassName") or "default" for claim in (current, wanted)]
     return classes[0] != classes[1]
 
 

@@ -119,7 +119,8 @@ class LostRegions:
     """
 
     def __init__(self, regions: Sequence[LostRegion], state: DeployedState) -> None:
-        self._regions, self._state = {region.name: region for region in regions}, state
+        self._regions = {region.name: region for region in regions}
+        self._state = state
         self.providers: dict[str, pulumi.ProviderResource] = {}
 
     def disconnect_provider(
@@ -133,7 +134,8 @@ class LostRegions:
             or not isinstance(args.resource, pulumi.ProviderResource)
         ):
             return None
-        self.providers[region.name], _regions[args.resource] = args.resource, region
+        self.providers[region.name] = args.resource
+        _regions[args.resource] = region
         skipping = {"context": LOST_CONTEXT, "skip_update_unreachable": "true"}
         return pulumi.ResourceTransformationResult({**args.props, **skipping}, args.opts)
 

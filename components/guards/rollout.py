@@ -75,7 +75,9 @@ class Rollout:
     """
 
     def __init__(self, settings: Settings, scheduled: Awaitable[object], prefix: str = "") -> None:
-        self.settings, self._scheduled, self._prefix = settings, scheduled, prefix
+        self.settings = settings
+        self._scheduled = scheduled
+        self._prefix = prefix
         self._restarting: dict[ResourceKey, str] = {}
         self._turns: dict[str, asyncio.Future[Sequence[pulumi.Resource]]] = {}
         self._previous: dict[str, str] = {}

@@ -44,7 +44,8 @@ def choose_provider(
     state = read_state_once()
     if state is None or state.skips_lost:
         return given, ()
-    name, opts = f"{name}{STAND_IN}", pulumi.ResourceOptions(parent=parent, protect=False)
+    name = f"{name}{STAND_IN}"
+    opts = pulumi.ResourceOptions(parent=parent, protect=False)
     if is_lost:
         opts.depends_on = given  # by which commands find the way to the region when it is back
         return _create_disconnected_provider(name, opts), ()

@@ -12,9 +12,9 @@ from warren.components.guards.failover.refusals import list_ways_around
 from warren.components.guards.losses import is_broker
 from warren.components.guards.retirement import validate_removals
 from warren.components.shared.engine_protocol import SAFEGUARD
-from warren.components.state.claims import Claims, RefusedError, get_claims
+from warren.components.state.claims import Claims, RefusedError
 from warren.components.state.deployed import DeployedState
-from warren.components.state.identity import UNCHECKED, list_deployed_components
+from warren.components.state.identity import UNCHECKED, get_identities, list_deployed_components
 from warren.components.state.resources import (
     AUTHORITY,
     CLUSTER,
@@ -49,10 +49,14 @@ def select_own_resources(state: DeployedState, type_: str, name: str, prefix: st
     Args:
         prefix: what the names of an estate's resources begin with.
     """
-    identity = get_claims().identities.get((type_, name))
+    identity = get_identities().latest.get((type_, name))
     if identity is None or type_ not in (ESTATE, CLUSTER):
         return DeployedState(
-            {urn: one for urn, one in state.outputs.items() if type_ in Urn.parse(urn).types}
+            {
+                urn: outputs
+                for urn, outputs in state.outputs.items()
+                if type_ in Urn.parse(urn).types
+            }
         )
     own = prefix if type_ == ESTATE else identity.name
     others = (
@@ -78,7 +82,7 @@ def list_unclaimed(state: DeployedState, claims: Claims) -> Iterator[Unclaimed]:
         if Urn.parse(urn).types[-1] == SAFEGUARD
         for name in outputs.get(UNCHECKED) or ()
     }
-    components = {urn for identity in claims.identities.values() for urn in identity.urns}
+    components = {urn for identity in get_identities().latest.values() for urn in identity.urns}
     for text, outputs in sorted(state.outputs.items()):
         urn = Urn.parse(text)
         is_authority = urn.types[-2:] == (AUTHORITY, ROOT_CERTIFICATE)
@@ -126,7 +130,7 @@ def check_unclaimed(state: DeployedState, claims: Claims, acceptance: Acceptance
 
 def _find_component(state: DeployedState, urn: Urn) -> Urn | None:
     """Returns the cluster, estate or CA that a deployed resource belongs to."""
-    ends = [end for end, one in enumerate(urn.types, 1) if one in (CLUSTER, ESTATE, AUTHORITY)]
+    ends = [end for end, type_ in enumerate(urn.types, 1) if type_ in (CLUSTER, ESTATE, AUTHORITY)]
     if not ends:
         return None
     types = urn.types[: ends[-1]]
@@ -137,7 +141,9 @@ def _find_component(state: DeployedState, urn: Urn) -> Urn | None:
         first = deployed[component]
         return len(first) if f"{urn.name}-".startswith(f"{first}-") else -(first != "estate")
 
-    return max((one for one in deployed if one.types == types), key=rank, default=None)
+    return max(
+        (candidate for candidate in deployed if candidate.types == types), key=rank, default=None
+    )
 
 
 def _name_component(urn: Urn) -> str:

@@ -42,6 +42,7 @@ from warren.components.guards.stand_in_provider import is_stand_in
 from warren.components.guards.unclaimed import list_unclaimed, select_own_resources
 from warren.components.guards.untested_series import find_untested_series
 from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.rabbitmq.certificates.authority import get_root
 from warren.components.settings import Settings
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.shared.argument_names import name_key, name_source
@@ -102,7 +103,10 @@ class UpdateCheck:
     ) -> None:
         self._accepted = {*accepted, *settings.accept_loss}
         self.authority = owner.authority if owner else None
-        self._context, self._settings, self._state, self._owner = context, settings, state, owner
+        self._context = context
+        self._settings = settings
+        self._state = state
+        self._owner = owner
         lost = [
             LostRegion(name, context.cluster_name(region), f"region/{name}" in self._accepted)
             for region in (() if state.skips_lost else settings.dr.lost)
@@ -129,7 +133,8 @@ class UpdateCheck:
             return None  # a child of a component that is complete
         parent = self._keys.get(id(args.opts.parent))
         key = ResourceKey((*(parent.types if parent else ()), args.type_), args.name)
-        self._keys[id(args.resource)], opts = key, args.opts
+        self._keys[id(args.resource)] = key
+        opts = args.opts
         self._planned[key] = PlannedResource(
             args.resource, args.props, opts.ignore_changes or (), opts.parent, opts.provider
         )
@@ -177,7 +182,11 @@ class UpdateCheck:
         below = own.select_below(self._roots).items()
         self._deployed = {
             **self._deployed,
-            **{key: one for key, one in below if not (is_postponed(one) or is_stand_in(key))},
+            **{
+                key: outputs
+                for key, outputs in below
+                if not (is_postponed(outputs) or is_stand_in(key))
+            },
         }
 
     async def _wait_until_passed(self) -> Sequence[pulumi.Resource]:
@@ -192,20 +201,36 @@ class UpdateCheck:
 
     def check(self, live_role: tuple[int, str] | None) -> None:
         """Refuses the update, or warns of what it does and orders its restarts."""
-        settings = self._settings
-        shared = self._shared
-        outage = get_outage()
+        dr = self._settings.dr
+        self._gather_resources()
+        documents = list(read_deployed_definitions(self._shared.deployed))
+        has_primary = fenced_regions(dr) and dr.shape != "active-active"
+        role = definitions.read_deployed_role(documents) if has_primary else None
+        self._refuse_wrong_roles(role)
+        if get_outage().is_failover:
+            refuse_other_domain(self._state, self._context, dr)
+        self._check_losses(live_role)
+        for text in self._lost.list_warnings():
+            pulumi.log.warn(text)
+        self._lost.keep_removed(self._own)
+        if get_outage().is_failover:
+            end_failover(self._state, self._own, self._owner.name if self._owner else "the stack")
+        if self._member is None or self._member.is_last:
+            self._order_restarts(documents, role, live_role)
+
+    def _gather_resources(self) -> None:
+        """Completes the deployed resources, and shows them and the planned ones to the other members."""
         self._deployed = keep_released_namespaces(self._deployed, self._planned, self._state)
         self._deployed = {
             **self._deployed,
             **select_inherited_authority(self._planned, self._state),
         }
-        shared.deployed |= self._deployed
-        shared.planned |= self._planned
-        documents = list(read_deployed_definitions(shared.deployed))
+        self._shared.deployed |= self._deployed
+        self._shared.planned |= self._planned
+
+    def _refuse_wrong_roles(self, role: tuple[int, str] | None) -> None:
+        settings = self._settings
         own = list(read_deployed_definitions(self._deployed))
-        has_primary = fenced_regions(settings.dr) and settings.dr.shape != "active-active"
-        role = definitions.read_deployed_role(documents) if has_primary else None
         errors = [
             *self._validate_lost(),
             *validate_removals(self._state, list_removed_regions(self._deployed, self._planned)),
@@ -214,15 +239,16 @@ class UpdateCheck:
         ]
         if errors:
             raise RefusedError("\n".join([*errors, "Nothing was changed."]))
+
+    def _check_losses(self, live_role: tuple[int, str] | None) -> None:
+        """Refuses the losses that are not accepted, and warns of the others."""
+        settings = self._settings
+        outage = get_outage()
         reachable = self._select_reachable(self._deployed)
-        if outage.is_failover:
-            refuse_other_domain(self._state, self._context, settings.dr)
-        rekeyed = list_rekeyed_regions(shared.deployed, settings)
-        primary = self._choose_primary(live_role or role)
+        rekeyed = list_rekeyed_regions(self._shared.deployed, settings)
+        primary = self._choose_primary(live_role) if live_role else None
         losses = [
-            *find_lease_losses(
-                settings.dr, rekeyed, primary if live_role else None, pulumi.get_stack()
-            ),
+            *find_lease_losses(settings.dr, rekeyed, primary, pulumi.get_stack()),
             *find_losses(reachable, self._planned),
             *find_untested_series(self._deployed, settings, self._context, self._member),
             *self._find_definition_losses(list(read_deployed_definitions(reachable))),
@@ -231,33 +257,26 @@ class UpdateCheck:
         losses = [loss for loss in losses if loss not in held]
         losses += find_authority_change(reachable, self._planned, self.authority, self._state)
         self._refuse_unaccepted(losses, self._accepted)
-        needed = {loss.name for loss in (*losses, *held)} | {
-            f"region/{name}" for name in self._lost.providers
-        }
+        for loss in losses:
+            pulumi.log.warn(loss.text)
+        self._warn_of_unneeded_acceptances([*losses, *held], reachable)
+
+    def _warn_of_unneeded_acceptances(
+        self, losses: Sequence[Loss], reachable: DeployedResources
+    ) -> None:
+        needed = {loss.name for loss in losses}
+        needed.update(f"region/{name}" for name in self._lost.providers)
         needed.update(
             f"brokers/{name}" for name in list_shrinking_regions(reachable, self._planned)
         )
-        if self.authority is not None and self.authority.root is None:
+        if self.authority is not None and get_root(self.authority) is None:
             needed.add("ca")  # the certificate is compared once it is known
         claims = get_claims()
         unclaimed = {item.loss for item in list_unclaimed(self._state, claims)}
-        claims.undecided.update(unclaimed.intersection(settings.accept_loss) - needed)
-        for text in (
-            *(loss.text for loss in losses),
-            *(
-                describe_unneeded(name)
-                for name in settings.accept_loss
-                if name not in needed | unclaimed
-            ),
-        ):
-            pulumi.log.warn(text)
-        for text in self._lost.list_warnings():
-            pulumi.log.warn(text)
-        self._lost.keep_removed(self._own)
-        if outage.is_failover:
-            end_failover(self._state, self._own, self._owner.name if self._owner else "the stack")
-        if self._member is None or self._member.is_last:
-            self._order_restarts(documents, role, live_role)
+        claims.undecided.update(unclaimed.intersection(self._settings.accept_loss) - needed)
+        for name in self._settings.accept_loss:
+            if name not in needed | unclaimed:
+                pulumi.log.warn(describe_unneeded(name))
 
     def _order_restarts(
         self,
@@ -266,7 +285,8 @@ class UpdateCheck:
         live_role: tuple[int, str] | None,
     ) -> None:
         """Gives all regions their turns, and says what a promotion does."""
-        settings, shared = self._settings, self._shared
+        settings = self._settings
+        shared = self._shared
         if role is not None:
             reachable = self._select_reachable(shared.deployed)
             for text in definitions.describe_promotion(role, live_role, settings.dr, reachable):

@@ -11,14 +11,14 @@ import pulumi
 from warren.components.clouds import build_cloud
 from warren.components.guards.protection import allow_renewals
 from warren.components.regions.peer import Peer, describe_peer
-from warren.components.regions.region import RegionComponent
+from warren.components.regions.region import RegionComponent, RegionResources
 from warren.components.regions.shared_parts import SharedParts
-from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.mesh import Mesh
 from warren.components.settings.models.region import RegionBase
 from warren.components.shared.context import Context
+from warren.components.shared.internals import get_internals
 from warren.components.state.deployed import keep_deployed_providers
 from warren.components.state.resources import REGION
 
@@ -45,20 +45,20 @@ class Region(RegionComponent):
                 "RabbitMQCluster"
             )
         super().__init__(REGION, name, None, allow_renewals(opts))
-        self.additions = Additions()
         context = keep_deployed_providers(args.context, opts)
         # Not a child of the region: another parent would change the URNs of all its resources.
         cloud = build_cloud(name, context, args.settings, opts)
-        self._create_namespace(name, context, args.settings, args.mesh, cloud)
+        self._internals = RegionResources(self, name, context, args.settings, args.mesh, cloud)
         # Other regions' brokers need only the ranges. The address follows with this region's brokers.
-        self.as_peer = describe_peer(context.host(name), args.settings, cloud, "", ())
+        self._internals.as_peer = describe_peer(context.host(name), args.settings, cloud, "", ())
 
     def start_brokers(self, args: _Step) -> None:
-        self._create_brokers(*args)
-        self.register_outputs({"host": self.broker.host, "server_name": self.broker.server_name})
+        self._internals.create_brokers(*args)
+        broker = self._internals.broker
+        self.register_outputs({"host": broker.host, "server_name": broker.server_name})
 
     def add_services(self, args: _Step) -> None:
-        self._create_services(*args)
+        self._internals.create_services(*args)
 
 
 class Joined:
@@ -78,7 +78,9 @@ class Joined:
     def brokers(self, name: str) -> _Step:
         """Returns the arguments of `start_brokers`. All regions must exist."""
         del name
-        return self._stack, {key: region.as_peer for key, region in self._regions.items()}
+        return self._stack, {
+            key: get_internals(region).as_peer for key, region in self._regions.items()
+        }
 
     def services(self, name: str, name_servers: Any = ()) -> _Step:
         """Returns the arguments of `add_services`. All regions' brokers must have been started."""

@@ -20,6 +20,7 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.service import Service
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import apply_nested
+from warren.components.shared.internals import HasInternals
 
 FORMAT = 1
 
@@ -65,30 +66,15 @@ class ClusterFacts:
         return json.dumps(facts, sort_keys=True)
 
 
-class ClusterReference:
-    """A cluster of another stack, for `VirtualHost`. This is not a resource.
-
-        platform = pulumi.StackReference("acme/platform/prod")
-        references = platform.require_output("reference")
-        east = ClusterReference("east", references["east"], provider=my_provider)
-
-    Args:
-        name: what this program calls the cluster.
-        reference: the `reference` of a `RabbitMQCluster`, or of one region of an `Estate`.
-        provider: a Kubernetes provider for that cluster; that of the vhost's options by default.
-
-    Raises:
-        ArgumentError: `reference` is something else. For an Output, that is told once its value is known.
-    """
+class ClusterHandle:
+    """A cluster of this or another stack, as the vhosts and links in it see it."""
 
     def __init__(
         self,
         name: str,
         reference: pulumi.Input[Mapping[str, Any]],
-        *,
-        provider: pulumi.ProviderResource | None = None,
+        provider: pulumi.ProviderResource | None,
     ) -> None:
-        refuse_arguments("ClusterReference", name, find_provider_outputs(("provider",), provider))
         self.name, self.provider = name, provider
         self.entries = reference
         self.resource: pulumi.Resource | None = None  # the cluster, if it is of this program
@@ -133,3 +119,30 @@ class ClusterReference:
 
     def _build_error(self, text: str) -> ArgumentError:
         return build_argument_error("ClusterReference", self.name, [("reference", text)])
+
+
+class ClusterReference(HasInternals[ClusterHandle]):
+    """A cluster of another stack, for `VirtualHost`. This is not a resource.
+
+        platform = pulumi.StackReference("acme/platform/prod")
+        references = platform.require_output("reference")
+        east = ClusterReference("east", references["east"], provider=my_provider)
+
+    Args:
+        name: what this program calls the cluster.
+        reference: the `reference` of a `RabbitMQCluster`, or of one region of an `Estate`.
+        provider: a Kubernetes provider for that cluster; that of the vhost's options by default.
+
+    Raises:
+        ArgumentError: `reference` is something else. For an Output, that is told once its value is known.
+    """
+
+    def __init__(
+        self,
+        name: str,
+        reference: pulumi.Input[Mapping[str, Any]],
+        *,
+        provider: pulumi.ProviderResource | None = None,
+    ) -> None:
+        refuse_arguments("ClusterReference", name, find_provider_outputs(("provider",), provider))
+        self._internals = ClusterHandle(name, reference, provider)

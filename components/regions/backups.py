@@ -8,7 +8,7 @@ from dataclasses import replace
 import pulumi
 
 from warren.components.backup import Backup, create_buckets
-from warren.components.regions.region import RegionComponent
+from warren.components.regions.region import RegionResources
 from warren.components.regions.shared_parts import SharedParts
 from warren.components.settings.models.backup import Backup as BackupSettings
 from warren.components.settings.models.backup import BackupStorage, BackupVolume
@@ -35,14 +35,14 @@ def assume_storage(backup: BackupSettings, own: str, members: Iterable[str]) -> 
     return backup.model_copy(update={"regions": {**backup.regions, **others}})
 
 
-def create_backups(clusters: Sequence[tuple[RegionComponent, SharedParts]]) -> None:
+def create_backups(clusters: Sequence[RegionResources]) -> None:
     """Creates the backups once all clusters exist. A member of another stack is taken to share a bucket."""
-    declared = {one.region: stack.settings.backup for one, stack in clusters}
-    storage = {name: one.storage_for_region(name) for name, one in declared.items() if one}
+    declared = {cluster.region: cluster.settings.backup for cluster in clusters}
+    storage = {name: backup.storage_for_region(name) for name, backup in declared.items() if backup}
     if not storage:
         return
-    last = clusters[-1][1]
-    shared = storage[clusters[-1][0].region]
+    last = clusters[-1].stack
+    shared = storage[clusters[-1].region]
     storage = (
         dict.fromkeys(last.settings.regions, _UNREADABLE if shared.managed else shared) | storage
     )
@@ -56,9 +56,10 @@ def create_backups(clusters: Sequence[tuple[RegionComponent, SharedParts]]) -> N
         )
         return replace(stack, settings=settings)
 
-    clouds = {one.region: one.cloud for one, _ in clusters}
+    clouds = {cluster.region: cluster.cloud for cluster in clusters}
     buckets = create_buckets(last.context, complete(last).settings, clouds)
-    for cluster, stack in clusters:
-        if args := replace(complete(stack), buckets=buckets).build_backup_args(cluster.region):
+    for cluster in clusters:
+        stack = replace(complete(cluster.stack), buckets=buckets)
+        if args := stack.build_backup_args(cluster.region):
             after = pulumi.ResourceOptions(depends_on=[cluster.services.topology])
             Backup(cluster.region, args, cluster.added_options.merge(cluster.inside).merge(after))

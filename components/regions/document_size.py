@@ -69,10 +69,8 @@ def find_oversized_agent_configuration(context: Context, settings: Settings) -> 
         configuration = build_agent_configuration(
             region, topology_in_region(settings.topology, region), links
         )
-        text, subject = (
-            json.dumps(configuration, sort_keys=True),
-            f"the agent configuration of region '{region}'",
-        )
+        text = json.dumps(configuration, sort_keys=True)
+        subject = f"the agent configuration of region '{region}'"
         if len(text) > MAX_AGENT_CONFIGURATION_BYTES:
             return f"{subject} has {len(text)} bytes, and an agent takes {MAX_AGENT_CONFIGURATION_BYTES}"
         if (size := len(pack_document(text))) > MAX_OBJECT_BYTES:

@@ -100,7 +100,8 @@ def parse_estate_arguments(
     inherited = find_provider_in_options(opts, "kubernetes")
     rest = [region for region in unnamed if region not in providers]
     if inherited is not None and len(rest) == 1:
-        providers, rest = {**providers, rest[0]: inherited}, []
+        providers = {**providers, rest[0]: inherited}
+        rest = []
     parser.refuse(
         (
             ("regions", region),

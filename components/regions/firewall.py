@@ -35,8 +35,11 @@ class Firewall:
         egress: Sequence[pulumi.Input[str]],
         list_regions: Callable[[], Mapping[str, RegionBase]],
     ) -> None:
-        self._region, self._settings, self._parser = region, settings, parser
-        self._egress, self._list_regions = egress, list_regions
+        self._region = region
+        self._settings = settings
+        self._parser = parser
+        self._egress = egress
+        self._list_regions = list_regions
         self._added = GrowingList[pulumi.Input[str]]()
         taken = compute_at_end(self._take_sources, is_patient=True)
         self.sources = Pending(f"the added sources of {region}", taken, 0)
@@ -44,11 +47,12 @@ class Firewall:
     def admit_ranges(self, ranges: Sequence[pulumi.Input[str]]) -> bool:
         """Returns False if that is too late, since the program has registered a transform."""
         allowed = self._settings.regions[self._region].broker.service.allowed_sources
-        new = [one for one in ranges if isinstance(one, Pending) or one not in allowed]
+        new = [range_ for range_ in ranges if isinstance(range_, Pending) or range_ not in allowed]
         return not self._added.add_items(new)
 
     def _take_sources(self) -> pulumi.Input[Sequence[pulumi.Input[str]]]:
-        region, added = self._region, self._added.take_items()
+        region = self._region
+        added = self._added.take_items()
         regions = {**self._settings.regions, **self._list_regions()}
         settings = self._settings.model_copy(update={"regions": regions})
 

@@ -61,8 +61,11 @@ class Hosting:
     def __init__(
         self, host: Host, parser: StackArguments, own: Settings, *, is_member: bool
     ) -> None:
-        self._host, self._own, self._region = host, own, own.dr.primary
-        self._given = given = cast("ExistingRegion", own.regions[self._region])
+        self._host = host
+        self._own = own
+        self._region = own.dr.primary
+        given = cast("ExistingRegion", own.regions[self._region])
+        self._given = given
         self._site = cast("type[CloudSite]", vars(import_cloud_module(host.cloud))["Site"])
         self._ports = list_public_ports(given.broker, is_fenced=is_member)
         self._service = read_broker_part(_SERVICE, f"{self._region}-amqps")
@@ -125,7 +128,8 @@ class Hosting:
 
     def list_warnings(self) -> Iterator[str]:
         """Yields what would not work for brokers that have only the host's provider."""
-        host, remedy = self._host, f"Pass {self._host.title} as kubernetes="
+        host = self._host
+        remedy = f"Pass {self._host.title} as kubernetes="
         if closed := self._list_closed_ports():
             yield (
                 f"the security group of {host.title} keeps applications and other clusters out of the ports "
@@ -147,7 +151,8 @@ class Hosting:
     def _list_closed_ports(self) -> list[int]:
         if self._host.ports is None:
             return []
-        given, opened = self._given, vars(self._host.settings)["network"].public_ports
+        given = self._given
+        opened = vars(self._host.settings)["network"].public_ports
         needed = [
             *(self._ports if is_public_load_balancer(given.broker.service) else ()),
             *([_INGRESS_PORT] if given.management else ()),

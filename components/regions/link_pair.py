@@ -66,14 +66,18 @@ class LinkPair:
         topology: Topology,
         generation: int,
     ) -> None:
-        self._link, self.source, self.target = link, clusters[link.from_], clusters[link.to]
+        self._link = link
+        self.source = clusters[link.from_]
+        self.target = clusters[link.to]
         own_name = [link.name_] if isinstance(link, ShovelLink) else []
         self._owner = OwnerName(link.kind, [link.vhost, link.pair, *own_name])
         regions = {key: cluster.settings.regions[key] for key, cluster in clusters.items()}
         self._stack = LinkContext(
             topology,
             upstreams={},
-            cluster_names={key: one.context.cluster_name(key) for key, one in clusters.items()},
+            cluster_names={
+                key: cluster.context.cluster_name(key) for key, cluster in clusters.items()
+            },
             max_backlog_bytes=default_backlog_bytes(regions, [link], topology),
             generations={link.to: generation},
             owner=self._owner.digest,
@@ -94,7 +98,8 @@ class LinkPair:
 
     def describe_candidates(self) -> dict[str, Any]:
         """Returns the definitions of each end that can become primary, without addresses and sizes."""
-        source, sizes = self._link.from_, dict.fromkeys(self._stack.cluster_names, 1)
+        source = self._link.from_
+        sizes = dict.fromkeys(self._stack.cluster_names, 1)
         stack = replace(
             self._stack, upstreams={source: Upstream((source,), 0, source)}, max_backlog_bytes=sizes
         )
@@ -115,7 +120,8 @@ class LinkPair:
             admitted: fails if the source does not let the target in.
             revision: that of all the link object's pairs.
         """
-        name, self._revision = self._choose_name(name), revision
+        name = self._choose_name(name)
+        self._revision = revision
         ready = [self._create_key(name, parent), *self._create_network_policy(name, parent)]
         sending = self._add_definitions(name, self.source, admitted, parent, [])
         receiving = self._add_definitions(name, self.target, admitted, parent, [*ready, sending])
@@ -128,18 +134,22 @@ class LinkPair:
         A pair keeps its deployed resources when its link object begins or ceases to follow the primary.
         Otherwise the deletion of the former ones would remove what the new ones have declared.
         """
-        link, state = self._link, read_state_once()
+        link = self._link
+        state = read_state_once()
         deployed = {
             Urn.parse(urn).name.removesuffix(f"-{link.to}")
             for urn, outputs in (state.outputs if state else {}).items()
             if read_property(outputs, "metadata", "name") == self._owner.object_name
         }
         by_end = {"": name, "from": f"{name}.{link.from_}", "to": f"{name}.{link.to}"}
-        return next((one for one in by_end.values() if one in deployed), by_end[link.primary_end])
+        return next(
+            (prefix for prefix in by_end.values() if prefix in deployed), by_end[link.primary_end]
+        )
 
     def _create_key(self, name: str, parent: pulumi.Resource) -> pulumi.Resource:
         """Creates the link's certificate, and adds it to a Secret that the target's brokers have mounted."""
-        target, stem = self.target, self._stack.link_file(self._link)
+        target = self.target
+        stem = self._stack.link_file(self._link)
         tls = target.settings.tls
         certificate = Certificate(
             f"{name}-key",
@@ -171,7 +181,9 @@ class LinkPair:
         parent: pulumi.Resource,
         after: Sequence[pulumi.Resource],
     ) -> OwnedDefinitions:
-        link, region, is_target = self._link, cluster.region, cluster is self.target
+        link = self._link
+        region = cluster.region
+        is_target = cluster is self.target
         # The source's part has no address, and so is known in a first preview.
         hosts = self.source.broker.hosts if is_target else ()
         stem = self._stack.link_file(link)
@@ -207,7 +219,8 @@ class LinkPair:
         return {key: list(items) for key in _SECTIONS if (items := getattr(definitions, key))}
 
     def _build_document(self, region: str, hosts: Sequence[str]) -> dict[str, Any]:
-        link, broker = self._link, self.source.broker
+        link = self._link
+        broker = self.source.broker
         upstreams = {link.from_: Upstream(tuple(hosts), broker.port, broker.server_name)}
         document = self._define_objects(region, replace(self._stack, upstreams=upstreams))
         linked = define_linked_parameter(region, link, self._stack)

@@ -24,10 +24,13 @@ def create_own_authority(
     Raises:
         RefusedError: another cluster has taken over the CA of this name.
     """
-    name, keepers = f"{region}-ca", get_claims().authorities
-    options, signer = pulumi.ResourceOptions(parent=cluster), find_cluster_authority(region)
+    name = f"{region}-ca"
+    keepers = get_claims().authorities
+    options = pulumi.ResourceOptions(parent=cluster)
+    signer = find_cluster_authority(region)
     if signer is not None and signer.name not in (name, *keepers):
-        name, options.aliases = signer.name, [str(signer)]
+        name = signer.name
+        options.aliases = [str(signer)]
     if (keeper := keepers.setdefault(name, region)) != region:
         raise RefusedError(
             f"{region}: {keeper} has taken over the CA {name}; pass "

@@ -52,7 +52,8 @@ def describe_peer(
     """Returns a region's record. Only `host` and `hosts` need its brokers, and may be deferred Outputs."""
     range_, port = settings.ingress_range_and_port
     reserved = cloud.addresses if settings.advertise is None else ()
-    heartbeat, protocols = settings.broker.configuration.heartbeat, protocol_ports(settings.broker)
+    heartbeat = settings.broker.configuration.heartbeat
+    protocols = protocol_ports(settings.broker)
     return Peer(
         cloud.egress,
         [pulumi.Output.concat(address, "/32") for address in reserved] or [range_],

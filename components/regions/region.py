@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
 
 import pulumi
 
@@ -28,7 +27,7 @@ from warren.components.links import (
 from warren.components.rabbitmq.broker import Broker, BrokerArgs
 from warren.components.rabbitmq.broker.names import BROKER, PRIMARY_PORT, BrokerNames
 from warren.components.rabbitmq.certificates import CertificateAuthority
-from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
+from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHandle
 from warren.components.regions.namespace import create_namespace_or_marker
 from warren.components.regions.peer import Peer, describe_peer, list_ports
 from warren.components.regions.services import RegionServices, create_services
@@ -56,28 +55,12 @@ from warren.components.settings.rules.ranges import can_allow_own_sources
 from warren.components.shared.client_settings import Endpoint
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import as_input_map
+from warren.components.shared.internals import HasInternals
 from warren.components.shared.stack_outputs import (
     RegionOutputs,
 )
 from warren.components.state.claims import get_claims
 from warren.components.state.failover import get_outage
-
-
-@dataclass(frozen=True)
-class RegionParts:
-    """A region of a stack, with all that it is made from.
-
-    Attributes:
-        cloud: its Kubernetes cluster.
-        peers: the other regions, by name.
-        additions: empty so far.
-    """
-
-    region: str
-    stack: SharedParts
-    cloud: Cloud
-    peers: Mapping[str, Peer]
-    additions: Additions = field(default_factory=Additions)
 
 
 def build_region_cloud(
@@ -94,16 +77,18 @@ def build_region_cloud(
         parent: the estate. The region as the parent would change the URNs of deployed resources.
     """
     if isinstance(settings, ExistingRegion) and provider is not None:
-        name, is_lost = context.resource_name(region), region in context.lost
+        name = context.resource_name(region)
+        is_lost = region in context.lost
         return GivenCluster(settings, *choose_provider(name, provider, parent, is_lost=is_lost))
     opts = pulumi.ResourceOptions(parent=parent, providers=[provider] if provider else None)
     return build_cloud(context.resource_name(region), context.for_clouds(), settings, opts)
 
 
-class RegionComponent(pulumi.ComponentResource):
-    """The base of a component with one region's brokers.
+class RegionResources:
+    """The resources of one region: first its namespace, then its brokers, then its services.
 
     Attributes:
+        component: their parent.
         region: its name in the stack.
         cloud: its Kubernetes cluster.
         inside: options for further resources of this region: parent and provider.
@@ -112,17 +97,16 @@ class RegionComponent(pulumi.ComponentResource):
         as_peer: what other regions need to know of it.
         admitted: the address ranges that may connect to its brokers.
         services: its other services.
+        stack: what it shares with the other regions.
         settings: those of its stack, which has the other members of a `Failover` as regions.
         authority: the CA of its certificates.
         facts: what a vhost needs to know of it.
         as_reference: the same, with its provider and addresses.
         additions: the vhosts and links that the program has added.
+        is_in_estate: whether an `Estate` has created it.
+        is_deployed: whether the stack's state has it as a `RabbitMQCluster`.
     """
 
-    region: str
-    context: Context
-    cloud: Cloud
-    inside: pulumi.ResourceOptions
     agent: Agent
     broker: Broker
     as_peer: Peer
@@ -131,41 +115,56 @@ class RegionComponent(pulumi.ComponentResource):
     settings: Settings
     authority: CertificateAuthority
     facts: ClusterFacts
-    as_reference: ClusterReference
-    additions: Additions
+    as_reference: ClusterHandle
+    stack: SharedParts
+    is_in_estate = False
+    is_deployed = False
 
-    def _create_namespace(
-        self, region: str, context: Context, spec: RegionBase, mesh: Mesh, cloud: Cloud
+    def __init__(
+        self,
+        component: pulumi.ComponentResource,
+        region: str,
+        context: Context,
+        spec: RegionBase,
+        mesh: Mesh,
+        cloud: Cloud,
     ) -> None:
-        self.region, self.context, self._spec, self.cloud = region, context, spec, cloud
+        self.component = component
+        self.region = region
+        self.context = context
+        self._spec = spec
+        self.cloud = cloud
+        self.additions = Additions()
         # A mapping, since it also applies to children of components.
         providers = {} if cloud.provider is None else {"kubernetes": cloud.provider}
-        self.inside = pulumi.ResourceOptions(parent=self, providers=providers)
+        self.inside = pulumi.ResourceOptions(parent=component, providers=providers)
         after = list(cloud.after) if isinstance(cloud, GivenCluster | CloudSite) else []
-        own = pulumi.ResourceOptions(parent=self, provider=cloud.provider, depends_on=after or None)
+        own = pulumi.ResourceOptions(
+            parent=component, provider=cloud.provider, depends_on=after or None
+        )
         self._namespace = create_namespace_or_marker(region, context, spec, mesh, own)
         # Children of a component wait for its dependencies too.
         self._in_namespace = pulumi.ResourceOptions.merge(
             self.inside, pulumi.ResourceOptions(depends_on=[self._namespace])
         )
 
-    def _create_brokers(self, stack: SharedParts, peers: Mapping[str, Peer]) -> None:
+    def create_brokers(self, stack: SharedParts, peers: Mapping[str, Peer]) -> None:
         """Creates the brokers and their agents, whose firewalls admit the linked ones of `peers`."""
-        region, context, spec, cloud = self.region, self.context, self._spec, self.cloud
-        settings, name = stack.settings.narrow_to_region(region), context.resource_name(region)
+        self.stack = stack
+        self.settings = stack.settings
+        self.authority = stack.authority
+        region = self.region
+        context = self.context
+        spec = self._spec
+        cloud = self.cloud
+        settings = stack.settings.narrow_to_region(region)
+        name = context.resource_name(region)
         linked = [peers[other] for other in list_linked_regions(region, settings.links)]
-        fenced, plugin = region in fenced_regions(settings.dr), None
+        fenced = region in fenced_regions(settings.dr)
+        plugin = None
         if settings.dr.replicates_queues and region in settings.dr.candidates:
             plugin = replication_plugin(watchdog=has_watchdog(settings.dr, region, spec.broker))
-        self.admitted = [
-            *spec.broker.service.allowed_sources,
-            *(range_ for peer in linked for range_ in peer.egress),
-            *health_checker_ranges(settings.naming),
-        ]
-        if firewall := self.additions.firewall:
-            self.admitted = [*self.admitted, firewall.sources]
-        elif can_allow_own_sources(settings, region):
-            self.admitted = [*self.admitted, *cloud.egress]
+        self.admitted = self._list_admitted_ranges(settings, linked)
         maintenance = needs_maintenance(
             region, context, settings.dr, spec.broker, cloud.storage_class
         )
@@ -182,7 +181,7 @@ class RegionComponent(pulumi.ComponentResource):
             ),
             self._in_namespace,
         )
-        self.broker = broker = Broker(
+        broker = Broker(
             name,
             BrokerArgs(
                 context=context,
@@ -223,9 +222,24 @@ class RegionComponent(pulumi.ComponentResource):
             ),
             self._in_namespace,
         )
+        self.broker = broker
         self.as_peer = describe_peer(broker.server_name, spec, cloud, broker.host, broker.hosts)
 
-    def _create_services(self, stack: SharedParts, peers: Mapping[str, Peer]) -> None:
+    def _list_admitted_ranges(
+        self, settings: Settings, linked: Sequence[Peer]
+    ) -> list[pulumi.Input[str]]:
+        ranges: list[pulumi.Input[str]] = [
+            *self._spec.broker.service.allowed_sources,
+            *(range_ for peer in linked for range_ in peer.egress),
+            *health_checker_ranges(settings.naming),
+        ]
+        if firewall := self.additions.firewall:
+            ranges.append(firewall.sources)
+        elif can_allow_own_sources(settings, self.region):
+            ranges.extend(self.cloud.egress)
+        return ranges
+
+    def create_services(self, stack: SharedParts, peers: Mapping[str, Peer]) -> None:
         self.services = create_services(
             self.region, stack, peers, self.cloud, self.broker, self._in_namespace
         )
@@ -255,7 +269,8 @@ class RegionComponent(pulumi.ComponentResource):
 
     def address(self, naming: NamingBase) -> RegionAddress:
         """Returns the region's address, for the DNS zone."""
-        settings, host = self._spec, self.broker.host
+        settings = self._spec
+        host = self.broker.host
         return RegionAddress(
             host=host,
             type=record_type(settings, host),
@@ -299,7 +314,9 @@ class RegionComponent(pulumi.ComponentResource):
 
     def outputs(self, role: str) -> RegionOutputs[pulumi.Input[str]]:
         """Returns the region's outputs; `role` is primary, standby or active."""
-        context, settings, broker = self.context, self._spec, self.broker
+        context = self.context
+        settings = self._spec
+        broker = self.broker
         return RegionOutputs(
             cloud=settings.cloud,
             role=role,
@@ -313,3 +330,7 @@ class RegionComponent(pulumi.ComponentResource):
             amqps=pulumi.Output.concat("amqps://", broker.host, ":", str(broker.port)),
             management=f"https://{broker.names.client_service}.{context.namespace}.svc:15671",
         )
+
+
+class RegionComponent(pulumi.ComponentResource, HasInternals[RegionResources]):
+    """The base of a component with one region's brokers."""

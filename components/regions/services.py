@@ -72,8 +72,10 @@ def create_services(
     opts: pulumi.ResourceOptions,
 ) -> RegionServices:
     """Creates a region's services. `peers` has all regions, this one too."""
-    context, settings = stack.context, stack.settings.narrow_to_region(region)
-    own, name = settings.regions[region].broker, context.resource_name(region)
+    context = stack.context
+    settings = stack.settings.narrow_to_region(region)
+    own = settings.regions[region].broker
+    name = context.resource_name(region)
     client = serialize_outputs(stack.build_client_outputs(peers))
     topology = Topology(
         name,
@@ -96,7 +98,8 @@ def create_services(
     if stack.has_topology and (backup := stack.build_backup_args(region)) is not None:
         Backup(name, backup, opts.merge(pulumi.ResourceOptions(depends_on=[topology])))
     if settings.monitoring.kind != "none":
-        links, authority = stack.watched_links, stack.authority
+        links = stack.watched_links
+        authority = stack.authority
         monitoring = build_monitoring_args(
             region, context, stack.settings, links, cloud, authority, stack.receivers
         )
@@ -134,12 +137,16 @@ def _render_definitions(
     name: str, stack: SharedParts, peers: Mapping[str, Peer]
 ) -> pulumi.Output[str]:
     """Returns the region's definitions document (JSON, secret)."""
-    context, settings = stack.context, stack.settings.narrow_to_region(name)
-    sources = {one: peers[one] for one in list_upstream_regions(name, stack.settings.links)}
+    context = stack.context
+    settings = stack.settings.narrow_to_region(name)
+    sources = {
+        region: peers[region] for region in list_upstream_regions(name, stack.settings.links)
+    }
     known = stack.users.passwords_in(name)
-    users, hashed = sorted(known), sorted(stack.users.hashes)
+    users = sorted(known)
+    hashed = sorted(stack.users.hashes)
     deployed = read_deployed_revisions(
-        {context.cluster_name(one) for one in stack.settings.regions}
+        {context.cluster_name(region) for region in stack.settings.regions}
     )
     awaits_owners = must_await_owners(name, context, stack.settings.dr)
     fence = build_declared_fence(name, settings, awaits_owners=awaits_owners)

@@ -97,7 +97,8 @@ class SharedParts:
         return {} if self.certificates is None else self.certificates.for_downstream(region, links)
 
     def build_agent_configuration(self, region: str) -> Mapping[str, Any]:
-        settings, links = self.settings, self.watched_links
+        settings = self.settings
+        links = self.watched_links
         topology = settings.narrow_to_region(region).topology
         copies = import_copies_agent()
         return build_agent_configuration(
@@ -121,7 +122,8 @@ class SharedParts:
 
     def build_backup_args(self, region: str) -> BackupArgs | None:
         """Returns a region's backups, or None."""
-        settings, backup = self.settings, self.settings.backup
+        settings = self.settings
+        backup = self.settings.backup
         if backup is None:
             return None
         if self.backup_password is None:
@@ -176,7 +178,8 @@ class SharedParts:
 
     def build_client_outputs(self, peers: Mapping[str, Peer]) -> ClientOutputs[pulumi.Input[str]]:
         """Returns what clients need to connect, except for credentials. `peers` has all regions."""
-        settings, name = self.settings, self.context.global_name
+        settings = self.settings
+        name = self.context.global_name
         primary = peers[settings.dr.primary].endpoint
         own_certificate = settings.regions[settings.dr.primary].broker.certificate
         if own_certificate is not None:

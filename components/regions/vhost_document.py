@@ -30,7 +30,8 @@ def build_vhost_document(
     borrowed: Collection[str] = (),
 ) -> dict[str, Any]:
     """Returns the vhost's definitions. The cluster's users and the `borrowed` ones get only permissions."""
-    region, others = facts.region, (*BUILT_IN_USERS, *borrowed)
+    region = facts.region
+    others = (*BUILT_IN_USERS, *borrowed)
     links = LinkContext(
         topology,
         upstreams={},

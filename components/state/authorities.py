@@ -35,7 +35,7 @@ def list_signers(deployed: DeployedResources) -> dict[str, str]:
 
 def read_common_name(type_: str, name: str) -> str | None:
     """Returns the common name of a deployed CA, by its component's type and first name."""
-    roots = (one for urn, one in _list_roots(type_).items() if urn.name == name)
+    roots = (outputs for urn, outputs in _list_roots(type_).items() if urn.name == name)
     return read_property(next(roots, None), "subject", "commonName")
 
 

@@ -7,16 +7,13 @@ import traceback
 from asyncio import Future
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import pulumi
 
 from warren.components.settings import SettingsError
 from warren.components.settings.declarations import DECLARATIONS, Declarations
 from warren.components.shared import sdk_internals
-
-if TYPE_CHECKING:
-    from warren.components.state.identity import Identity
 
 
 class RefusedError(SettingsError, pulumi.RunError):
@@ -35,12 +32,10 @@ class Claims:
     """The claims of a run so far.
 
     Attributes:
-        identities: the latest component of each type and name.
         urns: the deployed resources that a component of the program answers for.
         accepted: the entries of all components' `accept_loss`.
         undecided: those entries of which only the program's end shows whether they are needed.
         refusal: why the update was refused. Components that have not been registered yet then never are.
-        checked: the components that were there when the program's end was checked.
         additions: the children of the program's vhosts and links.
         checks: the guards' checks so far. A guard holds its resources back until its check is done.
         protects_brokers: whether a cluster or an estate has a protected safeguard.
@@ -49,12 +44,10 @@ class Claims:
         adopters: the providers that adopt objects, by name.
     """
 
-    identities: dict[tuple[str, str], Identity] = field(default_factory=dict)
     urns: set[str] = field(default_factory=set[str])
     accepted: set[str] = field(default_factory=set[str])
     undecided: set[str] = field(default_factory=set[str])
     refusal: Exception | None = None
-    checked: Sequence[Identity] = ()
     additions: list[pulumi.Resource] = field(default_factory=list[pulumi.Resource])
     checks: list[Future[Any]] = field(default_factory=list[Future[Any]])
     protects_brokers: bool = False
@@ -133,7 +126,6 @@ class Claims:
     def _run_check(self) -> None:
         if self._check is None:
             return
-        self.checked = list(self.identities.values())
         try:
             self._check()
         except RefusedError as error:

@@ -130,7 +130,7 @@ class DeployedState:
         for urn, outputs in self.outputs.items():
             _, _, qualified, name = urn.split("::", 3)
             chain = qualified.split("$")
-            starts = [index for index, one in enumerate(chain) if one in types]
+            starts = [index for index, type_ in enumerate(chain) if type_ in types]
             # A caller may make one cluster the parent of another.
             innermost = [index for index in starts if chain[index] in (CLUSTER, ESTATE)][-1:]
             start = next(iter(innermost or starts), None)
@@ -295,4 +295,8 @@ def read_region_documents(instances: Collection[str]) -> list[Mapping[str, Any]]
 
 def read_deployed_revisions(instances: Collection[str]) -> list[Mapping[str, Any]]:
     """Returns the key `revision` of those documents."""
-    return [one["revision"] for one in read_region_documents(instances) if "revision" in one]
+    return [
+        document["revision"]
+        for document in read_region_documents(instances)
+        if "revision" in document
+    ]

@@ -13,7 +13,7 @@ import pulumi
 
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.shared.engine_protocol import SAFEGUARD
-from warren.components.shared.sdk_internals import has_stack_resource
+from warren.components.shared.sdk_internals import get_run_values, has_stack_resource
 from warren.components.state.aliases import list_former_names, read_parent_type
 from warren.components.state.claims import RefusedError, get_claims
 from warren.components.state.deployed import DeployedState, read_state_once
@@ -87,8 +87,9 @@ class Identity:
         custom = [item for item in children if isinstance(item, pulumi.CustomResource)]
         options = pulumi.ResourceOptions(parent=component, protect=protect, depends_on=custom)
         safeguard = pulumi.ComponentResource(SAFEGUARD, name, None, options)
-        names, claims = sorted({item.pulumi_resource_name for item in custom}), get_claims()
-        unchecked = safeguard.urn.apply(lambda _: None if self in claims.checked else names)
+        names = sorted({item.pulumi_resource_name for item in custom})
+        identities = get_identities()
+        unchecked = safeguard.urn.apply(lambda _: None if self in identities.checked else names)
         safeguard.register_outputs({UNCHECKED: unchecked})
 
     def _follow_resource(
@@ -114,6 +115,26 @@ class Identity:
         return pulumi.ResourceTransformationResult(args.props, args.opts.merge(more))
 
 
+@dataclass
+class Identities:
+    """The components of one run of a program.
+
+    Attributes:
+        latest: the latest component of each type and name.
+        checked: the components that were there when the program's end was checked.
+    """
+
+    latest: dict[tuple[str, str], Identity] = field(default_factory=dict)
+    checked: Sequence[Identity] = ()
+
+    def mark_checked(self) -> None:
+        self.checked = list(self.latest.values())
+
+
+def get_identities() -> Identities:
+    return get_run_values().setdefault("identities", Identities())
+
+
 def wants_safeguard(opts: pulumi.ResourceOptions | None) -> bool:
     """Returns whether the caller has not written `protect=False`.
 
@@ -135,11 +156,12 @@ def claim_identity(
         RefusedError: two components of the program would have the same deployed resources.
     """
     refuse_provider_outputs(type_.rpartition(":")[2], name, opts)
-    state, claims = read_state_once(), get_claims()
+    state = read_state_once()
+    claims = get_claims()
     identity = Identity(name, name)
     if state is not None and isinstance(name, str):  # pyright: ignore[reportUnnecessaryIsInstance]
         identity = _find_identity(state, type_, name, opts or pulumi.ResourceOptions(), child)
-    for (other_type, _), other in claims.identities.items():
+    for (other_type, _), other in get_identities().latest.items():
         is_shared = other.name == identity.name and set(other.places) & set(identity.places)
         if other_type == type_ and is_shared and other.given_name != name:
             kind = type_.rpartition(":")[2]
@@ -149,7 +171,7 @@ def claim_identity(
                 "alias. Nothing was changed."
             )
             raise claims.refusal
-    claims.identities[type_, name] = identity
+    get_identities().latest[type_, name] = identity
     return identity
 
 
@@ -172,7 +194,8 @@ def _find_identity(
     deployed = list_deployed_components(state, type_)
     if not deployed:
         return Identity(name, name, _state=state)
-    former, parent = list_former_names(name, opts), read_parent_type(opts)
+    former = list_former_names(name, opts)
+    parent = read_parent_type(opts)
     names = [name, *former]
     here = {urn: first for urn, first in deployed.items() if ("", *urn.types)[-2] == parent}
     # The embedded engine knows no aliases, so another parent means other resources there.

@@ -85,7 +85,8 @@ def _read_labels(urn: Urn, outputs: Mapping[str, Any]) -> Iterator[tuple[str, Or
         return
     region = urn.name.removesuffix("-names") if is_name_server else urn.name
     labels = read_fields(read_property(outputs, "metadata", "labels"))
-    project, instance = str(labels.get(PART_OF)), str(labels.get(INSTANCE))
+    project = str(labels.get(PART_OF))
+    instance = str(labels.get(INSTANCE))
     stack = instance.removeprefix(f"{project}-").removesuffix(f"-{region}")
     if instance == f"{project}-{stack}-{region}":
         yield region, Origin(project, stack)

@@ -34,15 +34,17 @@ def parse_unfinished(
 ) -> Unfinished:
     """Reads an export. `outputs` are from the engine, by URN, and show whether it is of the same stack."""
     exported: Sequence[Mapping[str, Any]] = deployment.get("resources") or ()
-    uids = {read_property(one, "metadata", "uid") for one in outputs.values()} - {None}
+    uids = {read_property(values, "metadata", "uid") for values in outputs.values()} - {None}
     if uids and uids.isdisjoint(
-        read_property(one, "outputs", "metadata", "uid") for one in exported
+        read_property(resource, "outputs", "metadata", "uid") for resource in exported
     ):
         return guess_unfinished(outputs, "it has found a stack of the same name in another backend")
-    present = [one for one in exported if not one.get("delete")]
-    deleted = {one["urn"] for one in present if one.get("pendingReplacement")}
+    present = [resource for resource in exported if not resource.get("delete")]
+    deleted = {resource["urn"] for resource in present if resource.get("pendingReplacement")}
     unsettled = deleted | {
-        one["urn"] for one in present if one.get("initErrors") or one.get("taint")
+        resource["urn"]
+        for resource in present
+        if resource.get("initErrors") or resource.get("taint")
     }
     creations: dict[ResourceKey, list[Mapping[str, Any]]] = {}
     for operation in deployment.get("pending_operations") or ():
@@ -53,7 +55,11 @@ def parse_unfinished(
             )
         elif operation["type"] != "reading":
             unsettled.add(resource["urn"])
-    deletions = {one["urn"] for one in exported if one.get("delete") and not one.get("external")}
+    deletions = {
+        resource["urn"]
+        for resource in exported
+        if resource.get("delete") and not resource.get("external")
+    }
     return Unfinished(unsettled, deleted, creations, deletions)
 
 

@@ -21,7 +21,7 @@ from pulumi_kubernetes import batch, core, helm, meta
 
 from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.rabbitmq.broker.names import BrokerNames
-from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
+from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHandle
 from warren.components.shared.context import shorten_name
 from warren.components.shared.document_compression import pack_document
 from warren.components.shared.erlang_archive import compute_digest
@@ -110,7 +110,7 @@ class OwnedDefinitionsArgs:
     """
 
     owner: OwnerName
-    cluster: ClusterReference
+    cluster: ClusterHandle
     document: pulumi.Output[Mapping[str, Any]]
     agent_configuration: Mapping[str, Any]
     always: Mapping[str, Any] = field(default_factory=dict[str, Any])

@@ -7,7 +7,11 @@ from typing import Any, cast
 
 import pulumi
 
-from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
+from warren.components.rabbitmq.cluster_reference import (
+    ClusterFacts,
+    ClusterHandle,
+    ClusterReference,
+)
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.keywords.validation import (
     validate_secret_names,
@@ -15,20 +19,23 @@ from warren.components.settings.keywords.validation import (
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.users import User
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.internals import get_internals
 
 Cluster = RabbitMQCluster | ClusterReference
 
 
-def refer_to(cluster: Cluster) -> ClusterReference:
-    return cluster.as_reference if isinstance(cluster, RabbitMQCluster) else cluster
+def refer_to(cluster: Cluster) -> ClusterHandle:
+    if isinstance(cluster, RabbitMQCluster):
+        return get_internals(cluster).as_reference
+    return get_internals(cluster)
 
 
 def list_brokers(clusters: Sequence[Cluster]) -> list[pulumi.Input[Broker]]:
     return [
-        one.facts.broker
-        if isinstance(one, RabbitMQCluster)
-        else one.facts.apply(lambda x: x.broker)
-        for one in clusters
+        get_internals(cluster).facts.broker
+        if isinstance(cluster, RabbitMQCluster)
+        else get_internals(cluster).facts.apply(lambda facts: facts.broker)
+        for cluster in clusters
     ]
 
 

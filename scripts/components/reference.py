@@ -26,8 +26,8 @@ Every resource takes a name, the keyword arguments below, and `opts`. An argumen
 be another resource's Output. The others have to be plain values. `warren.components.types` has the
 TypedDicts.
 
-Later releases keep the arguments, outputs and methods on this page, the `authority` of a `RabbitMQCluster` or
-an `Estate`, and an estate's `failover`. Other members are internal, also without a leading `_`.
+Later releases keep the arguments, outputs and methods on this page, and the `authority` and `failover` of a
+`RabbitMQCluster` or an `Estate`. Other members are internal, and an editor does not offer them.
 """
 
 

@@ -164,7 +164,7 @@ class Cluster(ManagedCluster):
         if isinstance(network, AwsNetwork):
             vpc, cidr = network.vpc.id, network.vpc.cidr_block
             private, public, tables = (
-                [one.id for one in resources]
+                [resource.id for resource in resources]
                 for resources in (network.private, network.public, network.route_tables)
             )
         else:

@@ -56,7 +56,7 @@ class ManagedCluster(pulumi.ComponentResource):
         pods: Sequence[str] = (),
     ) -> None:
         """Lets `RabbitMQCluster` take this cluster. `given` is the caller's provider of the cloud."""
-        get_hosts()[self.provider] = host = Host(
+        host = Host(
             cloud=self._CLASS_NAME.partition(".")[0],
             title=f"{self._CLASS_NAME}({self.pulumi_resource_name!r})",
             settings=settings,
@@ -71,6 +71,7 @@ class ManagedCluster(pulumi.ComponentResource):
             parts=parts,
             ports=self._broker_ports,
         )
+        get_hosts()[self.provider] = host
         get_declarations().regions[self.pulumi_resource_name] = host.describe_region({}, {})
 
     def _connect_cluster(
@@ -104,7 +105,7 @@ class ManagedCluster(pulumi.ComponentResource):
 
     def _register_attributes(self, **more: pulumi.Input[Any]) -> None:
         """Sets `more` as attributes, and registers them and those of all clusters as outputs."""
-        vars(self).update({name: pulumi.Output.from_input(one) for name, one in more.items()})
+        vars(self).update({name: pulumi.Output.from_input(value) for name, value in more.items()})
         common = ("provider", "kubeconfig", "cluster_name", "egress", "pods", "volume_key")
         names = (*common, "load_balancer_annotations", *more)
         answers = {ANSWERS: self._lookups.answers} if self._lookups else {}

@@ -8,8 +8,8 @@ import pulumi
 
 from warren.components.shared.providers import find_provider_in_options
 from warren.components.shared.sdk_internals import get_run_values, list_aliases
-from warren.components.state.claims import get_claims
 from warren.components.state.deployed import DeployedState
+from warren.components.state.identity import get_identities
 from warren.components.state.ownership import is_public_type
 from warren.components.state.resources import ResourceKey
 
@@ -64,7 +64,7 @@ def get_registrations() -> Registrations:
 
 def _is_renamed(args: pulumi.ResourceTransformationArgs, state: DeployedState) -> bool:
     """A component with an `Identity` keeps its children's names."""
-    if not is_public_type(args.type_) or (args.type_, args.name) in get_claims().identities:
+    if not is_public_type(args.type_) or (args.type_, args.name) in get_identities().latest:
         return False
     parent = args.opts.parent
     has_alias = bool(args.opts.aliases or (parent and list_aliases(parent)))

@@ -88,16 +88,16 @@ class CertificateAuthority(pulumi.ComponentResource):
         else:
             identity = Identity(name, name)  # the cluster or the estate answers for it
             super().__init__(OWN_AUTHORITY, name, None, opts)
-        self.root: tuple[str, CertificateAuthorityArgs] | None = None
+        self._root: tuple[str, CertificateAuthorityArgs] | None = None
         if given.certificate is not None and private_key is not None:
             self.certificate = pulumi.Output.from_input(as_input(given.certificate))
             self.private_key = pulumi.Output.secret(private_key)
         else:
             deployed = None if args else read_common_name(AUTHORITY, identity.name)
-            self.root = identity.name, args or build_authority_args(identity.name, given, deployed)
-            self._create_root(*self.root)
+            self._root = identity.name, args or build_authority_args(identity.name, given, deployed)
+            self._create_root(*self._root)
         if args is None:
-            protect = self.root is not None and wants_safeguard(opts)
+            protect = self._root is not None and wants_safeguard(opts)
             identity.add_safeguard(f"{identity.name}-private-key", protect=protect)
         self.register_outputs({"certificate": self.certificate, **identity.outputs})
 
@@ -120,6 +120,11 @@ class CertificateAuthority(pulumi.ComponentResource):
         )
         self.certificate = mark_missing_as_unknown(self_signed.cert_pem)
         self.private_key = pulumi.Output.secret(key.private_key_pem)
+
+
+def get_root(authority: CertificateAuthority) -> tuple[str, CertificateAuthorityArgs] | None:
+    """Returns the name and the arguments of a generated CA's certificate; None for a CA of the caller's."""
+    return authority._root  # pyright: ignore[reportPrivateUsage]
 
 
 def build_authority_args(

@@ -122,8 +122,6 @@ def validate_advertised_host(value: str) -> str:
     return str(address)
 
 
-_Host = Annotated[str, AfterValidator(validate_advertised_host), AcceptsOutput(make_stand_in_name)]
-
 ANYWHERE = "0.0.0.0/0"
 AMQPS_PORT = 5671
 PRIMARY_PORT = 15682

@@ -10,6 +10,7 @@ import pulumi
 from warren.components.clouds.clusters.cluster_base import ManagedCluster
 from warren.components.clouds.clusters.host import get_hosts
 from warren.components.clouds.existing.given import name_missing_context
+from warren.components.failover.failover import Failover
 from warren.components.rabbitmq.certificates.authority import (
     validate_authority,
 )
@@ -60,7 +61,9 @@ def describe_arguments(name: str) -> StackArguments:
     )
 
 
-def validate_shape(arguments: Mapping[str, Any], authority: object) -> Iterator[Finding]:
+def validate_shape(
+    arguments: Mapping[str, Any], authority: object, failover: object
+) -> Iterator[Finding]:
     service = arguments.get("service")
     if (
         "allowed_sources" in arguments
@@ -72,6 +75,8 @@ def validate_shape(arguments: Mapping[str, Any], authority: object) -> Iterator[
             "is also an argument of its own; write the ranges once",
         )
     yield from validate_authority(authority)
+    if not isinstance(failover, Failover | None):
+        yield "failover", 'should be a Failover, such as Failover(primary="east", standby=["west"])'
 
 
 def validate_kubernetes(
