@@ -38,7 +38,6 @@ MOVED_PAGES = {
     "own-clusters": "own-project",
     "own-network": "clouds",
     "pods": "rabbitmq",
-    "roles": "fencing",
     "warden": "internals",
 }
 """Maps the pages of earlier releases to the pages that have their content now."""

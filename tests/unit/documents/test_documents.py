@@ -31,6 +31,8 @@ NOT_FILES = {
     ".venv/bin/warren": "made by `make`",
     ".warren/pulumi": "made by a run",
     ".lab/kubeconfig": "the same",
+    "clusters.py": "made by `warren init --components`",
+    "stack_config.py": "the same",
 }
 
 
