@@ -12,9 +12,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any, Generic, TypeVar
-from urllib.parse import quote, urlencode
+from urllib.parse import quote
 
 Text = TypeVar("Text")
+
+_STOCK_HEARTBEAT = 60
 
 SCHEMA = "warren.client/1"
 CLIENT_KEY = "client.json"
@@ -113,13 +115,14 @@ def build_amqp_uri(
 ) -> str:
     """Returns an AMQP URI by RabbitMQ's specification.
 
-    Its only parameter is `heartbeat`, which clients in all languages support; some refuse unknown ones.
+    amqp-tools refuses any query, so the URI names only a heartbeat that differs from RabbitMQ's. Some clients
+    would ignore the one that the brokers propose.
     """
     host = f"[{endpoint.host}]" if ":" in endpoint.host else endpoint.host
     secret = "" if password is None else f":{quote(password, safe='')}"
     path = "" if vhost is None else f"/{quote(vhost, safe='')}"
-    query = urlencode({"heartbeat": endpoint.heartbeat})
-    return f"amqps://{quote(user, safe='')}{secret}@{host}:{endpoint.port}{path}?{query}"
+    query = "" if endpoint.heartbeat == _STOCK_HEARTBEAT else f"?heartbeat={endpoint.heartbeat}"
+    return f"amqps://{quote(user, safe='')}{secret}@{host}:{endpoint.port}{path}{query}"
 
 
 _URIS = {

@@ -260,8 +260,10 @@ class Regions:
 
 
 @contextlib.contextmanager
-def run_regions(directory: Path, release: str | None = RELEASE, **sizes: int) -> Generator[Regions]:
-    """Runs regions with so many brokers each. The first is primary."""
+def run_regions(
+    directory: Path, release: str | None = RELEASE, prepare=lambda _: None, **sizes: int
+) -> Generator[Regions]:
+    """Runs regions with so many brokers each. The first is primary. `prepare` gets each before its start."""
     with contextlib.ExitStack() as stack:
         stack.callback(lambda: [shutil.rmtree(data) for data in directory.glob("*/*/data*")])
 
@@ -277,7 +279,13 @@ def run_regions(directory: Path, release: str | None = RELEASE, **sizes: int) ->
             for source, target in itertools.permutations(clusters, 2)
         }
         regions = Regions(clusters, links)
-        for step in (Region.start, Region.wait_until_started, regions.configure, regions.tell_role):
+        for step in (
+            prepare,
+            Region.start,
+            Region.wait_until_started,
+            regions.configure,
+            regions.tell_role,
+        ):
             for region in clusters:
                 step(region)
         for source, target in links:

@@ -1,22 +1,17 @@
 """Published clients work at their defaults with the configuration that a lone cluster gets."""
 
 import contextlib
-import queue
 import ssl
-import subprocess
-from pathlib import Path
 
 import pika
 import pytest
 from paho.mqtt import client as mqtt
-from paho.mqtt.packettypes import PacketTypes
-from paho.mqtt.properties import Properties
 
 from tests.brokers.cluster import Cluster
-from tests.brokers.deployed.configuration import deploy_configuration
+from tests.brokers.deployed.configuration import build_uri, deploy_configuration, find_ca_file
 from tests.brokers.links.certificates import Authority
-from tests.brokers.waiting import SECONDS
-from tests.support.environments import tool_environment
+from tests.support.tutorials import sessions
+from tests.support.tutorials.programs import GREETING, run_tutorial
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.links import link_user_name
 
@@ -31,7 +26,7 @@ Before = [application:get_env(Application, Key, classic) || {Application, Key} <
 Before
 """
 
-each_mqtt_version = pytest.mark.parametrize("version", [mqtt.MQTTv311, mqtt.MQTTv5])
+each_mqtt_version = pytest.mark.parametrize("version", sessions.VERSIONS)
 
 
 @pytest.fixture(scope="module")
@@ -47,11 +42,12 @@ def lone(tmp_path_factory):
         (directory / "client-ca/ca.crt").write_bytes(company.pem)
         cluster.start()
         cluster.wait_until_started()
-        cluster.put("vhosts", "/", default_queue_type="quorum")
-        cluster.put("users", "app", password="secret", tags="")
+        cluster.put("users", "app", password="app", tags="")
         cluster.put("users", LINK_USER, password_hash="", tags="")
-        for user in ("app", LINK_USER):
-            cluster.put("permissions", "/", user, configure=".*", write=".*", read=".*")
+        for vhost in ("/", "shop"):
+            cluster.put("vhosts", vhost, default_queue_type="quorum")
+            for user in ("app", LINK_USER):
+                cluster.put("permissions", vhost, user, configure=".*", write=".*", read=".*")
         yield cluster
 
 
@@ -62,59 +58,22 @@ def build_tls_context(cluster):
 
 
 def assert_password_logs_in(cluster, client):
-    python = tool_environment("clients") / "bin/python"
-    port = str(cluster.broker.ports["amqps"])
-    ca = cluster.broker.directory / "tls/ca.crt"
-    command = [python, Path(__file__).with_name("log_in.py"), client, port, ca]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=SECONDS, check=False)
-    assert done.returncode == 0, done.stderr
+    uri = build_uri(cluster, "amqps", "app", "shop")
+    assert run_tutorial(client, uri, find_ca_file(cluster), client) == GREETING
 
 
-@contextlib.contextmanager
-def open_session(cluster, name, version, *, is_clean):
-    """Yields a client, and a queue of its subscriptions' answers and its messages."""
-    events = queue.Queue()
-    is_v5 = version == mqtt.MQTTv5
-    client = mqtt.Client(
-        mqtt.CallbackAPIVersion.VERSION2, name, None if is_v5 else is_clean, protocol=version
-    )
-    client.connect_timeout = SECONDS
-    client.username_pw_set("app", "secret")
-    client.tls_set_context(build_tls_context(cluster))
-    client.on_connect = lambda _client, _data, _flags, code, _properties: events.put(code)
-    client.on_subscribe = lambda _client, _data, _id, codes, _properties: events.put(codes[0])
-    client.on_message = lambda _client, _data, message: events.put(message.payload)
-    options = {}
-    if is_v5 and not is_clean:
-        properties = Properties(PacketTypes.CONNECT)
-        properties.SessionExpiryInterval = 3600
-        options = {"clean_start": False, "properties": properties}
-    client.connect("localhost", cluster.broker.ports["mqtts"], **options)
-    client.loop_start()
-    try:
-        assert events.get(timeout=SECONDS) == "Success"
-        yield client, events
-    finally:
-        client.disconnect()
-        client.loop_stop()
-
-
-def subscribe_and_leave(cluster, name, version):
-    with open_session(cluster, name, version, is_clean=False) as (client, events):
-        client.subscribe(name, qos=1)
-        assert events.get(timeout=SECONDS) == "Granted QoS 1"
+def find_mqtt_access(cluster):
+    return build_uri(cluster, "mqtts", "app", "/"), find_ca_file(cluster)
 
 
 def assert_session_resumes_from_a_quorum_queue(cluster, name, version):
-    cluster.publish(name, [b"while away"], "amq.topic", delivery_mode=2)
-    with open_session(cluster, name, version, is_clean=False) as (client, events):
-        assert events.get(timeout=SECONDS) == b"while away"
-        client.subscribe(name, qos=1)
-        assert events.get(timeout=SECONDS) == "Granted QoS 1"
+    sessions.assert_session_resumes(*find_mqtt_access(cluster), name, version)
     assert cluster.get("queues", "/", f"mqtt-subscription-{name}qos1")["type"] == "quorum"
 
 
-@pytest.mark.parametrize("client", ["py-amqp", "amqplain", "proton", "rabbitmq-amqp-python-client"])
+@pytest.mark.parametrize(
+    "client", ["py-amqp", "py-amqp-by-amqplain", "proton", "rabbitmq-amqp-python-client"]
+)
 def test_a_client_logs_in_with_its_password(lone, client):
     assert_password_logs_in(lone, client)
 
@@ -134,24 +93,20 @@ def test_a_certificate_of_either_ca_logs_in(lone, user):
 
 @each_mqtt_version
 def test_a_clean_mqtt_session_subscribes_with_qos_1(lone, version):
-    with open_session(lone, f"clean{version:d}", version, is_clean=True) as (client, events):
-        client.subscribe("meters", qos=1)
-        assert events.get(timeout=SECONDS) == "Granted QoS 1"
-        client.publish("meters", b"21.5", qos=1)
-        assert events.get(timeout=SECONDS) == b"21.5"
+    sessions.assert_clean_session_receives(*find_mqtt_access(lone), version)
 
 
 @each_mqtt_version
 def test_a_persistent_mqtt_session_has_a_quorum_queue(lone, version):
     name = f"persistent{version:d}"
-    subscribe_and_leave(lone, name, version)
+    sessions.leave_session_with_a_message(*find_mqtt_access(lone), name, version)
     assert_session_resumes_from_a_quorum_queue(lone, name, version)
 
 
 def test_an_mqtt_session_of_an_earlier_release_keeps_its_quorum_queue(lone):
     deployed = lone.evaluate(_SET_QUEUE_TYPES, Types=["rabbit_quorum_queue", "classic"])
     try:
-        subscribe_and_leave(lone, "earlier", mqtt.MQTTv311)
+        sessions.leave_session_with_a_message(*find_mqtt_access(lone), "earlier", mqtt.MQTTv311)
     finally:
         lone.evaluate(_SET_QUEUE_TYPES, Types=deployed)
     assert_session_resumes_from_a_quorum_queue(lone, "earlier", mqtt.MQTTv311)

@@ -36,7 +36,7 @@ def test_uri_round_trips_special_characters() -> None:
     parsed = pika.URLParameters(build_amqp_uri(CLIENT.regions["west"], "a b", "p@/:s", "a/b"))
     assert (parsed.host, parsed.port, parsed.virtual_host) == ("2001:db8::1", 30671, "a/b")
     assert parsed.credentials == pika.PlainCredentials("a b", "p@/:s")
-    assert parsed.heartbeat == 60
+    assert parsed.heartbeat is None
     assert pika.URLParameters(build_amqp_uri(CLIENT.global_, "u", "p", "/")).virtual_host == "/"
 
 
