@@ -13,8 +13,9 @@
 %% The page for a method and a path.
 -type handler() :: fun((term(), binary(), warren_agent_worker:context()) -> page()).
 
-%% Connections at a time for each port; more wait in the listener's backlog.
--define(MAX_CONNECTIONS, 16).
+%% Connections at a time for each port; one more displaces the oldest, so that idle ones keep nobody waiting.
+-define(MAX_CONNECTIONS, 128).
+-define(MAX_HANDSHAKE_BYTES, 16_384).
 %% Milliseconds for each step of a connection.
 -define(STEP_TIMEOUT, 5000).
 %% Milliseconds for all steps, so that nobody keeps a connection by sending a header now and then.
@@ -41,36 +42,37 @@ init_listener(Port, Handler,
               #{files := #{certificate := Cert, key := Key, authority := Authority}} = Context) ->
     Options = [{certfile, Cert}, {keyfile, Key}, {cacertfile, Authority},
                {versions, ['tlsv1.3', 'tlsv1.2']}, {verify, verify_none},
+               {max_handshake_size, ?MAX_HANDSHAKE_BYTES},
                binary, {active, false}, {packet, http_bin}, {packet_size, ?MAX_LINE_BYTES},
                {reuseaddr, true}, {backlog, ?MAX_CONNECTIONS}],
     case ssl:listen(Port, Options) of
         {ok, Listener} ->
             proc_lib:init_ack({ok, self()}),
-            accept(Listener, {Handler, Context}, 0);
+            accept(Listener, {Handler, Context}, []);
         {error, Reason} -> proc_lib:init_fail({error, Reason}, {exit, normal})
     end.
 
 -type server() :: {handler(), warren_agent_worker:context()}.
 
--spec accept(ssl:sslsocket(), server(), non_neg_integer()) -> no_return().
-accept(Listener, Server, Open) when Open >= ?MAX_CONNECTIONS ->
-    receive {'DOWN', _, process, _, _} -> accept(Listener, Server, Open - 1) end;
+%% Open: the processes of the connections, newest first.
+-spec accept(ssl:sslsocket(), server(), [pid()]) -> no_return().
 accept(Listener, Server, Open) ->
-    Ended = count_exits(0),
     case ssl:transport_accept(Listener, 1000) of
         {ok, Socket} ->
-            {Process, _} = spawn_opt(fun() -> await_socket(Socket, Server) end,
-                                     [monitor, {max_heap_size, #{size => ?MAX_HEAP_WORDS, kill => true}}]),
+            Process = spawn_opt(fun() -> await_socket(Socket, Server) end,
+                                [{max_heap_size, #{size => ?MAX_HEAP_WORDS, kill => true}}]),
             _ = ssl:controlling_process(Socket, Process),
             _ = Process ! go,
-            accept(Listener, Server, Open - Ended + 1);
-        {error, timeout} -> accept(Listener, Server, Open - Ended);
+            accept(Listener, Server, [Process | make_room(lists:filter(fun is_process_alive/1, Open))]);
+        {error, timeout} -> accept(Listener, Server, Open);
         {error, Reason} -> exit({accept, Reason})
     end.
 
--spec count_exits(non_neg_integer()) -> non_neg_integer().
-count_exits(Count) ->
-    receive {'DOWN', _, process, _, _} -> count_exits(Count + 1) after 0 -> Count end.
+-spec make_room([pid()]) -> [pid()].
+make_room(Open) when length(Open) < ?MAX_CONNECTIONS -> Open;
+make_room(Open) ->
+    true = exit(lists:last(Open), {shutdown, displaced}),
+    lists:droplast(Open).
 
 %% Waits until this process owns the connection.
 -spec await_socket(ssl:sslsocket(), server()) -> ok.

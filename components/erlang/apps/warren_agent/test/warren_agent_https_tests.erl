@@ -70,13 +70,26 @@ over_tls_test_() ->
                Long = [<<"GET / HTTP/1.1\r\n">>, [<<"a: b\r\n">> || _ <- lists:seq(1, 100)], <<"\r\n">>],
                [?assertMatch(<<"HTTP/1.1 400", _/binary>>, get_page(?PORT, Bad))
                 || Bad <- [<<"\r\n\r\nwhat\r\n\r\n">>, Long]],
-               %% Connections that send nothing do not keep the next one waiting for long.
-               Silent = [element(2, gen_tcp:connect({127, 0, 0, 1}, ?PORT, [])) || _ <- lists:seq(1, 20)],
-               ?assertMatch(<<"HTTP/1.1 200", _/binary>>, get_page(?PORT, Get)),
-               lists:foreach(fun gen_tcp:close/1, Silent),
                %% The port is free once the process has ended.
                true = exit(Listener, kill),
                ok = closed(?PORT, 100),
                {ok, _} = warren_agent_https:start_link(Context),
                ?assertMatch(<<"HTTP/1.1 200", _/binary>>, get_page(?PORT, Get))
+       end)}.
+
+idle_connections_make_room_for_a_health_check_test_() ->
+    {timeout, 120,
+     warren_agent_fake:isolated(
+       fun() ->
+               Test = self(),
+               Port = ?PORT + 10,
+               Handler = fun(_, <<"/primary">>, _) -> {200, <<"text/plain">>, <<>>};
+                            (_, _, _) -> Test ! {held, self()}, timer:sleep(infinity)
+                         end,
+               {ok, _} = warren_agent_https:listen(Port, Handler, context()),
+               spawn_link(fun() -> get_page(Port, <<"GET /hold HTTP/1.1\r\n\r\n">>) end),
+               Oldest = receive {held, Process} -> monitor(process, Process) end,
+               [{ok, _} = gen_tcp:connect({127, 0, 0, 1}, Port, []) || _ <- lists:seq(1, 200)],
+               ?assertMatch(<<"HTTP/1.1 200", _/binary>>, get_page(Port, <<"GET /primary HTTP/1.1\r\n\r\n">>)),
+               ?assertEqual({shutdown, displaced}, receive {'DOWN', Oldest, _, _, Reason} -> Reason end)
        end)}.
