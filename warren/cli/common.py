@@ -13,7 +13,7 @@ import typer
 
 from warren import IS_CHECKOUT
 from warren.cli.durations import duration_option
-from warren.cli.terminal import format_for_stream
+from warren.cli.terminal import format_for_stream, make_printable
 from warren.project.suggestions import suggest_command
 
 StackName = Annotated[
@@ -67,7 +67,7 @@ def print_result(text: str) -> None:
 
 def print_error(message: str) -> None:
     """Prints an error. Where warren is installed there is no folder `docs`, so it adds how to read a page."""
-    typer.echo(f"warren: {message}", err=True)
+    typer.echo(f"warren: {make_printable(message)}", err=True)
     if not IS_CHECKOUT and (page := re.search(r"(?<![\w/'])docs/[a-z-]+\.md", message)):
         typer.echo(f"To read the page: {suggest_command(f'warren docs {page[0]}')}", err=True)
 

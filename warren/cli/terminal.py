@@ -1,4 +1,4 @@
-"""Wraps lines and adds colour on a terminal. A pipe gets the text unchanged.
+"""Wraps lines and adds colour on a terminal. Control characters are escaped, for a pipe too.
 
 `NO_COLOR` (https://no-color.org) disables colour on a terminal too.
 """
@@ -13,6 +13,8 @@ import textwrap
 from typing import TextIO
 
 import typer
+
+from warren.project.printable import escape_controls
 
 NARROWEST = 40
 """On terminals with fewer columns lines are not wrapped."""
@@ -34,9 +36,14 @@ _VERDICTS = {
 }
 
 
+def make_printable(text: str) -> str:
+    return escape_controls(text, keep="\n\t")
+
+
 def format_for_stream(text: str, stream: TextIO | None = None) -> str:
     """The text, formatted if the stream is a terminal; standard output by default."""
     target = sys.stdout if stream is None else stream
+    text = make_printable(text)
     if not target.isatty():
         return text
     return wrap_and_colour(

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any, cast
 
 from warren.components.shared.json_types import JsonMapping
+from warren.project.printable import escape_controls
 from warren.project.suggestions import name_project
 from warren.recover.detection.agent_reports import States
 
@@ -57,12 +58,12 @@ class UnprotectedQueue:
     def describe(self) -> str:
         """Returns its name, its messages and the reason."""
         if self.unexamined is None and not self.messages:
-            return f"{self.name}: its messages are not counted yet"
+            return f"{escape_controls(self.name)}: its messages are not counted yet"
         parts = [f"{self.messages} messages ({CAUSES.get(self.reason, self.reason)})"]
         if self.unexamined != 0:
             rest = f"{self.unexamined or 'more'} messages not examined yet"
             parts = [*parts, rest] if self.messages else [rest]
-        return f"{self.name}: {', and '.join(parts)}"
+        return f"{escape_controls(self.name)}: {', and '.join(parts)}"
 
 
 @dataclass(frozen=True)
@@ -182,7 +183,7 @@ def describe_total(queues: Sequence[UnprotectedQueue]) -> str:
 
 def _join_names(queues: Sequence[UnprotectedQueue]) -> str:
     more = " and others" if len(queues) > SHOWN else ""
-    return ", ".join(item.name for item in queues[:SHOWN]) + more
+    return ", ".join(escape_controls(item.name) for item in queues[:SHOWN]) + more
 
 
 def list_notes(inventory: Inventory, source: str, standby: str) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""What is printed for people fits their terminal, in colour; a pipe gets it as it is."""
+"""What is printed for people fits their terminal, in colour; a pipe gets plain lines."""
 
 import io
 import re
