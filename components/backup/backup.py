@@ -37,7 +37,11 @@ from warren.components.topology.users import ADMIN
 
 JOB = Workload("rabbitmq", "backup")
 
-SHARED_MODULES = ("warren_topology_http.erl", "warren_topology_log.erl")
+SHARED_MODULES = (
+    "warren_topology_http.erl",
+    "warren_topology_log.erl",
+    "warren_topology_terms.erl",
+)
 """Modules of the topology job that the backup uses too."""
 
 _DEADLINE_SECONDS = 6 * 3600

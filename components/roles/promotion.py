@@ -34,7 +34,8 @@ from warren.components.topology.job import build_job_spec, mount_annotation
 
 _JOB = Workload("rabbitmq", "promotion")
 _MODULES = [
-    f"warren_topology_{name}.erl" for name in ("reconcile", "promotion", "document", "http", "log")
+    f"warren_topology_{name}.erl"
+    for name in ("reconcile", "promotion", "document", "http", "log", "terms")
 ]
 _CPU = "100m"
 """On a busy node, the request decides how long the compiler takes."""

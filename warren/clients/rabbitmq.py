@@ -11,11 +11,12 @@ import http.client
 import json
 import ssl
 from collections.abc import Generator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
+from warren.clients.erlang_terms import MEDIA_TYPE, decode_terms
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError, explain_error, explain_status
 from warren.clients.streams import connect_https
@@ -56,12 +57,21 @@ class Login:
 
 
 class Management:
-    """The management API of one broker. Use it inside `with opened(...)`."""
+    """The management API of one broker.
+
+    With `escapes_names`, a name that is not UTF-8 is read as an `InvalidText`, and fails no list.
+    """
 
     def __init__(
-        self, connection: http.client.HTTPConnection, login: Login, prefix: str = ""
+        self,
+        connection: http.client.HTTPConnection,
+        login: Login,
+        prefix: str = "",
+        *,
+        escapes_names: bool = False,
     ) -> None:
         self._connection, self._prefix = connection, prefix
+        self._escapes_names = escapes_names
         self._headers = _authorization_header(login.user, login.password)
 
     def as_user(self, user: str, password: str) -> Management:
@@ -79,9 +89,14 @@ class Management:
         status, body = self._request("GET", path)
         if status == 404:
             return None
-        if status != 200:
-            raise ManagementError(f"RabbitMQ {explain_status(status)}: GET {path}", status)
-        return _parse_json(body, path)
+        try:
+            return _parse_answer(status, body, path)
+        except ManagementError:
+            # On a name that is not UTF-8, RabbitMQ fails or ends its JSON halfway.
+            if self._escapes_names and status in (200, 500):
+                with suppress(ManagementError, ValueError):
+                    return decode_terms(self._request("GET", path, accept=MEDIA_TYPE)[1])
+            raise
 
     def run_health_check(self, name: str) -> Any:
         """Returns the answer of a health check, passed or failed; None if this release has no such check.
@@ -138,10 +153,14 @@ class Management:
             )
         return body
 
-    def _request(self, method: str, path: str, value: Any = None) -> tuple[int, bytes]:
+    def _request(
+        self, method: str, path: str, value: Any = None, accept: str = ""
+    ) -> tuple[int, bytes]:
         content = value if value is None or isinstance(value, bytes) else json.dumps(value)
         kind = "application/octet-stream" if isinstance(value, bytes) else "application/json"
         headers = self._headers | ({"Content-Type": kind} if content else {})
+        if accept:
+            headers["Accept"] = accept
         try:
             self._connection.request(method, self._prefix + path, body=content, headers=headers)
             answer = self._connection.getresponse()
@@ -150,6 +169,12 @@ class Management:
             seconds = self._connection.timeout or SECONDS
             why = explain_error(error, seconds, seconds)
             raise ManagementError(f"RabbitMQ {why}: {method} {path}") from error
+
+
+def _parse_answer(status: int, body: bytes, path: str) -> Any:
+    if status != 200:
+        raise ManagementError(f"RabbitMQ {explain_status(status)}: GET {path}", status)
+    return _parse_json(body, path)
 
 
 def _parse_json(body: bytes, path: str) -> Any:
@@ -214,7 +239,7 @@ def open_management(
         with connect_https(
             cluster, namespace, pod, PORT, SECONDS, ca=login.ca, server_name=login.server_name
         ) as connection:
-            yield Management(connection, login)
+            yield Management(connection, login, escapes_names=True)
     except UnansweredError as error:
         raise ManagementError(f"{error.summary}: port-forward to {pod}") from error
     except ApiError as error:

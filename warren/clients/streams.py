@@ -169,6 +169,8 @@ def connect_https(
     with forward_port(cluster, namespace, pod, port, seconds) as raw:
         connection = http.client.HTTPConnection(server_name, port, timeout=seconds)
         connection.sock = context.wrap_socket(raw, server_hostname=server_name)
+        # Once the pod has closed the connection, a new one would have neither TLS nor the port-forward.
+        connection.auto_open = 0
         with contextlib.closing(connection):
             yield connection
 

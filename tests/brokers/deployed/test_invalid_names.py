@@ -1,21 +1,15 @@
 """Names that are not UTF-8 stop neither the agents nor the commands."""
 
-from dataclasses import replace
+import base64
 from pathlib import Path
 from urllib.parse import urlencode
 
-import pulumi
 import pytest
 
-from tests.brokers.deployed.voters import SETTINGS, run_voters
-from tests.brokers.regions import now_ms
+from tests.brokers.deployed.voters import find_roles, wait_until_replicated
 from tests.brokers.waiting import wait_for_value, wait_until
-from tests.support.recorder import record
-from warren.clients import agent, rabbitmq
-from warren.clients.stack.outputs import parse_outputs
-from warren.clients.stack.queues import list_readable_queues
-from warren.clients.stack.region import LiveRegion
-from warren.components.program import build
+from warren.clients.erlang_terms import MEDIA_TYPE, decode_terms
+from warren.clients.stack.region import LiveRegion, list_queues
 from warren.components.shared.utf8 import UTF8_PATTERN
 from warren.observe.status.region_query import query_region
 from warren.recover.promotion.failover import Failover
@@ -28,47 +22,18 @@ _DECLARE = r"""
                                   [{<<"x-queue-type">>, longstr, <<"classic">>}], none, <<"test">>)
  || Name <- [<<"caf\xE9">>, <<"l'\xE9t\xE9 \"$1\"">>]],
 ok = rabbit_binding:add({binding, rabbit_misc:r(<<"/">>, exchange, <<"amq.fanout">>), <<>>,
-                         rabbit_misc:r(<<"/">>, queue, <<"caf\xE9">>), []}, <<"test">>)
+                         rabbit_misc:r(<<"/">>, queue, <<"caf\xE9">>), []}, <<"test">>),
+ok = rabbit_binding:add({binding, rabbit_misc:r(<<"/">>, exchange, <<"amq.direct">>), <<"cl\xE9">>,
+                         rabbit_misc:r(<<"/">>, queue, <<"orders">>), []}, <<"test">>)
 """
 _LIST_QUEUES = "[binary:encode_hex(Name) || {_, _, _, Name} <- rabbit_amqqueue:list_names()]"
 _REPLICATED = b"caf\xe9".hex().upper()
 
 
-@pytest.fixture(scope="module")
-def voters(tmp_path_factory):
-    with run_voters(tmp_path_factory.mktemp("voters")) as regions:
-        for voter in regions.values():
-            wait_until(lambda voter=voter: voter.fetch_state().get("automatic", {}).get("armed"))
-        yield regions
-
-
-@pytest.fixture
-def outputs(voters, monkeypatch):
-    """The stack's outputs, by which the commands reach the bare brokers without a port-forward."""
-
-    def connect_https(cluster, _namespace, _pod, port, *_, **__):
-        (voter,) = (item for item in voters.values() if item.kubernetes.url == cluster.server)
-        return voter.connect_https("agent" if port == agent.PORT else "management")
-
-    monkeypatch.setattr(agent, "connect_https", connect_https)
-    monkeypatch.setattr(rabbitmq, "connect_https", connect_https)
-    exported = {}
-    record(lambda: pulumi.Output.from_input(build(SETTINGS).exports()).apply(exported.update))
-    recorded = parse_outputs("dev", exported)
-    regions = {
-        name: replace(region, context="test", kubeconfig=voters[name].kubernetes.kubeconfig())
-        for name, region in recorded.regions.items()
-    }
-    return replace(recorded, regions=regions, operators={}, users={})
-
-
 @pytest.fixture
 def roles(voters):
     """The primary and its standby, both of which have such names."""
-    members = {voters["east"], voters["west"]}
-    (primary,) = wait_until(lambda: [item for item in members if item.fetch_page("/primary")])
-    (standby,) = members - {primary}
-    wait_until(lambda: standby.fetch_state()["role"]["primary"] == primary.name)
+    primary, standby = find_roles(voters)
     primary.evaluate(_DECLARE)
     wait_until(lambda: _REPLICATED in standby.evaluate(_LIST_QUEUES))
     wait_until(
@@ -78,15 +43,9 @@ def roles(voters):
 
 
 def publish_and_replicate(primary, standby):
-    def has_caught_up():
-        replica = standby.fetch_state()["replication"]["replicas"].get(primary.name, {})
-        until = replica.get("complete_until")
-        return isinstance(until, int) and until > published
-
     primary.publish("", [b"odd"], "amq.fanout")
     primary.publish("orders", [b"order"])
-    published = now_ms()
-    wait_until(has_caught_up, standby.fetch_state)
+    wait_until_replicated(primary, standby)
 
 
 def test_the_pages_that_prometheus_scrapes_stay_utf8(roles):
@@ -97,13 +56,30 @@ def test_the_pages_that_prometheus_scrapes_stay_utf8(roles):
     assert 'queue="orders"' in primary.fetch_page(f"/metrics/detailed?{query}", "prometheus")
 
 
-def test_the_other_queues_are_listed(roles, outputs):
+def test_the_commands_list_the_queues_on_which_rabbitmqs_json_fails(roles, outputs):
     primary, _ = roles
     primary.declare("café €🐇")
+    assert primary.request("GET", "queues")[0] == 500
     with LiveRegion(outputs, primary.name, Path()).management() as management:
-        with pytest.raises(rabbitmq.ManagementError, match="500"):
-            management.get("/api/queues")
-        assert {"orders", "café €🐇"} <= {item["name"] for item in list_readable_queues(management)}
+        names = {item["name"] for item in list_queues(management)}
+    assert {"orders", "café €🐇", r"caf\xE9"} <= names
+
+
+@pytest.mark.parametrize("kind", ["definitions", "bindings", "users", "parameters"])
+def test_both_readers_of_terms_agree_with_rabbitmqs_json(voters, kind):
+    witness = voters["north"]
+    login = base64.b64encode(b"admin:admin").decode()
+    with witness.connect_https("management") as connection:
+        headers = {"Authorization": f"Basic {login}", "Accept": MEDIA_TYPE}
+        connection.request("GET", f"/api/{kind}", headers=headers)
+        body = connection.getresponse().read()
+    read = "Body = binary:decode_hex(Hex), "
+    encode = "rabbit_json:encode(rabbit_mgmt_format:prepare_for_encoding(binary_to_term(Body)))"
+    expected = witness.evaluate(f"{read} json:decode({encode})", Hex=body.hex())
+    assert decode_terms(body) == expected
+    assert (
+        witness.evaluate(f"{read} warren_topology_terms:decode(Body)", Hex=body.hex()) == expected
+    )
 
 
 def test_the_topology_job_applies_its_document(roles):
@@ -144,10 +120,10 @@ def test_the_commands_that_status_prints_delete_the_names(roles, outputs):
         problems = query_status(voter).problems
         return [text.partition(" -c rabbitmq -- ")[2] for text in problems if "UTF-8" in text]
 
-    wait_for_value(lambda: len(list_commands(roles[0])), 3)
-    assert query_status(roles[0]).version
+    wait_for_value(lambda: len(list_commands(roles[0])), 4)
+    assert query_status(roles[0]).compared
     for voter in roles:
         for command in list_commands(voter):
             voter.broker.run_commands(command)
         wait_for_value(lambda voter=voter: list_commands(voter), [])
-        assert query_status(voter).compared
+        assert voter.get("definitions")

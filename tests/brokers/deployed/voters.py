@@ -12,6 +12,7 @@ import ssl
 import subprocess
 from pathlib import Path
 
+import pulumi
 import yaml
 
 from tests.brokers.broker import HOST, find_free_port
@@ -21,7 +22,8 @@ from tests.brokers.image import ROOT, build_command, unpack_image
 from tests.brokers.link import Link
 from tests.brokers.links.certificates import Authority
 from tests.brokers.links.linked import CONTEXT
-from tests.brokers.waiting import SECONDS
+from tests.brokers.regions import now_ms
+from tests.brokers.waiting import SECONDS, wait_until
 from tests.support.api_server import ApiServer
 from tests.support.recorder import record
 from warren.components.links import Upstream, build_link_definitions
@@ -44,6 +46,15 @@ _ADD_ADMINISTRATOR = """
 rabbit_auth_backend_internal:add_user(<<"admin">>, <<"admin">>, <<"test">>),
 rabbit_auth_backend_internal:set_tags(<<"admin">>, [administrator], <<"test">>)
 """
+
+
+def build_stack():
+    secrets = {"warren:backup-password": "the password of the tests' backups"}
+    pulumi.runtime.set_all_config(secrets, list(secrets))
+    try:
+        return build(SETTINGS)
+    finally:
+        pulumi.runtime.set_all_config({}, [])
 
 
 def compile_application(name):
@@ -91,7 +102,7 @@ class Voter(Cluster):
         for pair in {link.pair for link in SETTINGS.links if link.to == self.name}:
             stem = directory / "links" / certificate_file_stem(pair, 1)
             authority.write_certificate(stem, link_user_name(pair, 1))
-        for name in ("warren_agent", "warren_topology"):
+        for name in ("warren_agent", "warren_backup", "warren_topology"):
             shutil.copytree(compile_application(name), directory, dirs_exist_ok=True)
         configuration = json.loads(relocate_paths(agent_configuration))
         configuration["fence"]["port"] = find_free_port()
@@ -109,9 +120,14 @@ class Voter(Cluster):
             command = build_command(broker.directory, *arguments.split())
             self._agent = subprocess.Popen(command, stdout=log, stderr=log)
 
-    def run_job(self):
-        url = f"http://{HOST}:{self.broker.ports['http']}"
-        self.evaluate(_RUN_JOB, Url=url, Document=self._render_definitions())
+    @property
+    def management_url(self):
+        return f"http://{HOST}:{self.broker.ports['http']}"
+
+    def run_job(self, more_queues=()):
+        document = json.loads(self._render_definitions())
+        document["queues"] += more_queues
+        self.evaluate(_RUN_JOB, Url=self.management_url, Document=json.dumps(document))
 
     def _render_definitions(self):
         upstreams = {
@@ -178,7 +194,7 @@ class Voter(Cluster):
 @contextlib.contextmanager
 def run_voters(directory):
     """Yields the regions by their names."""
-    program = record(lambda: build(SETTINGS))
+    program = record(build_stack)
     authority = Authority()
     with contextlib.ExitStack() as stack:
         voters = {
@@ -198,3 +214,22 @@ def run_voters(directory):
             voter.start_agent()
             voter.run_job()
         yield voters
+
+
+def find_roles(voters):
+    """Returns the open primary and its standby."""
+    members = {voters["east"], voters["west"]}
+    (primary,) = wait_until(lambda: [item for item in members if item.fetch_page("/primary")])
+    (standby,) = members - {primary}
+    wait_until(lambda: standby.fetch_state()["role"]["primary"] == primary.name)
+    return primary, standby
+
+
+def wait_until_replicated(primary, standby):
+    def has_caught_up():
+        replica = standby.fetch_state()["replication"]["replicas"].get(primary.name, {})
+        until = replica.get("complete_until")
+        return isinstance(until, int) and until > since
+
+    since = now_ms()
+    wait_until(has_caught_up, standby.fetch_state)

@@ -18,3 +18,5 @@ topology:
     /:
       queues:
         orders: { type: quorum }
+backup:
+  to: { volume: { claim: backups } }

@@ -12,7 +12,7 @@ from tests.brokers.broker import HOST
 from tests.brokers.cluster import Cluster
 from tests.brokers.oracle.messages import Message
 
-_CONNECT = """
+CONNECT = """
 {ok, _} = application:ensure_all_started(amqp10_client),
 {ok, Connection} = amqp10_client:open_connection(
     #{address => binary_to_list(Host), port => Port, hostname => <<"vhost:", Vhost/binary>>,
@@ -94,4 +94,4 @@ def consume_amqp10(cluster: Cluster, vhost: str, queue: str, count: int) -> list
 
 def _run_client(cluster: Cluster, work: str, **variables: Any) -> Any:
     port = cluster.broker.ports["amqp"]
-    return cluster.evaluate(_CONNECT + work + _CLOSE, Host=HOST, Port=port, **variables)
+    return cluster.evaluate(CONNECT + work + _CLOSE, Host=HOST, Port=port, **variables)

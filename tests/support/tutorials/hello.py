@@ -7,7 +7,7 @@ import contextlib
 import ssl
 import sys
 from functools import partial
-from urllib.parse import unquote, urlsplit
+from urllib.parse import quote, unquote, urlsplit
 
 import amqp
 import proton
@@ -79,10 +79,11 @@ def connect_rabbitmq_client(uri, ca):
 
 
 def declare_classic_queue(uri, ca, name):
-    """Only declares. The client writes the name in Latin-1, and can't decode the broker's answer."""
+    """Only declares, with the name in Latin-1. The client can't decode the broker's answer."""
     management = connect_rabbitmq_client(uri, ca).management()
     with contextlib.suppress(UnicodeDecodeError):
-        management.declare_queue(rabbitmq.ClassicQueueSpecification(name=name))
+        body = {"durable": True, "arguments": {"x-queue-type": "classic"}}
+        management.request(body, f"/queues/{quote(name, encoding='latin-1')}", "PUT", [201])
 
 
 def greet_by_rabbitmq_client(uri, ca, name):

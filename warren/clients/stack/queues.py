@@ -3,40 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from http import HTTPStatus
-from urllib.parse import urlencode
 
-from warren.clients.rabbitmq import Management, ManagementError
-from warren.clients.stack.region import QUEUES_WITH_COUNTS, api_path
+from warren.clients.rabbitmq import Management
+from warren.clients.stack.region import api_path
 from warren.components.shared.json_types import JsonMapping
-from warren.components.shared.utf8 import UTF8_PATTERN
 
 NO_LEADER = ("down", "minority", "stopped", "crashed", "unresponsive")
 
 Shovels = frozenset[tuple[str, str]]
-
-
-def list_readable_queues(
-    management: Management, path: str = QUEUES_WITH_COUNTS
-) -> list[JsonMapping]:
-    """Returns the queues whose names are UTF-8. One other name makes RabbitMQ's whole list fail.
-
-    Args:
-        path: the path of the list, with a query.
-    """
-    try:
-        return management.get(path) or []
-    except ManagementError as error:
-        if error.status != HTTPStatus.INTERNAL_SERVER_ERROR:
-            raise
-    # RabbitMQ filters only a list in pages.
-    query = urlencode({"name": UTF8_PATTERN, "use_regex": "true", "page_size": 500})
-    page = management.get(f"{path}&{query}&page=1")
-    queues: list[JsonMapping] = page["items"]
-    while page["page"] < page["page_count"]:
-        page = management.get(f"{path}&{query}&page={page['page'] + 1}")
-        queues += page["items"]
-    return queues
 
 
 def index_message_counts(listed: Iterable[JsonMapping]) -> dict[tuple[str, str], int | None]:

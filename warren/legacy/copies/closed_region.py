@@ -7,8 +7,8 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from warren.clients.stack.queues import SETTLED_SECONDS, index_message_counts, list_readable_queues
-from warren.clients.stack.region import LiveRegion, SilentRegionError
+from warren.clients.stack.queues import SETTLED_SECONDS, index_message_counts
+from warren.clients.stack.region import LiveRegion, SilentRegionError, list_queues
 from warren.components.shared.stack_outputs import LinkOutputs, StackOutputs
 from warren.errors import WarrenError
 from warren.legacy.copies.leftovers.quarantine import Quarantine
@@ -40,7 +40,7 @@ def wait_until_drained(links: Sequence[LinkOutputs], source: LiveRegion, to: str
     for _ in poll(DRAIN_SECONDS, every=actions.POLL_SECONDS):
         waiting = None
         with contextlib.suppress(SilentRegionError), source.management() as management:
-            message_counts = index_message_counts(list_readable_queues(management))
+            message_counts = index_message_counts(list_queues(management))
             numbers = [message_counts.get(queue) for queue in outbound_queues]
             waiting = None if None in numbers else sum(number or 0 for number in numbers)
         if waiting == 0:

@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from warren.clients.stack.queues import list_readable_queues
+from warren.clients.stack.region import list_queues
 from warren.errors import WarrenError
 from warren.legacy.copies.leftovers.queues import find_undelivered
 from warren.legacy.copies.replay.request import ReplayQueue
@@ -80,9 +80,7 @@ def list_held_messages(
     """Yields the messages that the promoted region has already, by queue."""
     region = target.region
     with region.management() as management:
-        live_queues = find_undelivered(
-            region.declared.document, list_readable_queues(management)
-        ).queues
+        live_queues = find_undelivered(region.declared.document, list_queues(management)).queues
     own = [
         one for one in list_received_replays(entries, target.source) if one.source == target.name
     ]

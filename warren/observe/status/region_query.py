@@ -15,7 +15,6 @@ from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError
 from warren.clients.reasons import NoAccessError, UnansweredError, explain_status
 from warren.clients.stack.owners import Owner, read_owners
-from warren.clients.stack.queues import list_readable_queues
 from warren.clients.stack.region import (
     ADMIN,
     NotDeclaredError,
@@ -31,8 +30,8 @@ from warren.observe.status.autoscaler import is_autoscaled, list_autoscaler_prob
 from warren.observe.status.certificates import fetch_certificates
 from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.invalid_names import (
+    describe_invalid_definitions,
     describe_invalid_names,
-    has_invalid_names,
     tolerate_invalid_names,
 )
 from warren.observe.status.links import Report
@@ -89,6 +88,7 @@ class RegionAnswers:
     undeclared: kept.KeptObjects = field(default_factory=kept.KeptObjects)
     owners: Sequence[Owner] = ()
     lacks_access: bool = False
+    definitions: drift.Document | None = field(default=None, repr=False)
 
 
 def _make_initial_status(name: str, outputs: StackOutputs[str]) -> RegionStatus:
@@ -256,7 +256,7 @@ def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) 
                     if 1 < region.nodes_wanted <= region.nodes_ready and not agent.list_brokers(
                         answers.measured, "absent"
                     ):
-                        queues = list_readable_queues(administrator, capacity.QUEUES)
+                        queues: Sequence[Report] = administrator.get(capacity.QUEUES) or []
                         region.short_queues = list(
                             capacity.list_short_queues(queues, region.nodes_wanted)
                         )
@@ -280,7 +280,11 @@ def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) 
             break
     region.problems += [*differing, *alarms, *failures]
     region.notes, region.removable = answers.undeclared.notes, answers.undeclared.removable
-    invalid = describe_invalid_names(answers.measured, kubectl(f"exec {pods[0]} -c rabbitmq --"))
+    in_broker = kubectl(f"exec {pods[0]} -c rabbitmq --")
+    invalid = [
+        *describe_invalid_names(answers.measured, in_broker),
+        *describe_invalid_definitions(answers.definitions, in_broker),
+    ]
     for text in (*answers.undeclared.problems, *invalid):
         region.add_lasting_problem(text)
     region.nodes_ready = max(0, region.nodes_ready - len(region.separated))
@@ -298,9 +302,6 @@ def _compare_definitions(
         if any(spec.role == "standby" for spec in outputs.regions.values()):
             region.uncopied = list_uncopied_queues(wanted.document, name, outputs.links)
         documents = [wanted.document, *(owner.document for owner in answers.owners)]
-        if has_invalid_names(answers.measured):  # RabbitMQ's export would not be valid JSON
-            answers.administrator_password = wanted.password
-            return []
         live = drift.fetch_definitions(management, wanted.password, documents)
         region.drift = (
             [drift.LOCKED_OUT] if live is None else drift.find_drift(wanted.document, live)
@@ -318,14 +319,16 @@ def _compare_definitions(
     answers.fetching = parameters.get_fetching_region(wanted.document)
     if not region.drift:
         role = roles.parse_role(answers.measured)
-        answers.stopped = parameters.list_stopped_links(
-            management,
-            wanted.document,
-            *(owner.document for owner in answers.owners),
-            is_open=None if role is None else role.open,
-        )
+        with tolerate_invalid_names(answers.measured):
+            answers.stopped = parameters.list_stopped_links(
+                management,
+                wanted.document,
+                *(owner.document for owner in answers.owners),
+                is_open=None if role is None else role.open,
+            )
     if live is not None:
         region.compared = True
+        answers.definitions = live
         region.owned_drift = dict(
             describe_owned_drift(answers.owners, live, is_fenced=region.fenced)
         )

@@ -13,9 +13,9 @@ from dataclasses import dataclass, field
 from urllib.parse import unquote
 
 from warren.clients.rabbitmq import Management
-from warren.clients.stack.queues import list_readable_queues
 from warren.clients.stack.region import RESERVED_PREFIXES, api_path
 from warren.components.shared.json_types import JsonMapping
+from warren.project.printable import quote_for_shell
 from warren.project.suggestions import suggest_command
 
 PARAMETER = "warren_kept"
@@ -51,7 +51,7 @@ def read_kept(administrator: Management, kubectl: str) -> KeptObjects:
     if not entries:
         return KeptObjects()
     vhosts = {item["name"] for item in administrator.get("/api/vhosts?columns=name") or ()}
-    queues = list_readable_queues(administrator, QUEUES)
+    queues: Sequence[JsonMapping] = administrator.get(QUEUES) or []
     return describe_kept(entries, vhosts, queues, time.time(), kubectl)
 
 
@@ -103,7 +103,9 @@ def _count_messages(queue: JsonMapping) -> str:
 
 def _describe_queue(queue: JsonMapping, kubectl: str) -> str:
     vhost, name = queue["vhost"], queue["name"]
-    command = f"{kubectl} rabbitmqctl --vhost {shlex.quote(vhost)} delete_queue {shlex.quote(name)}"
+    command = (
+        f"{kubectl} rabbitmqctl --vhost {shlex.quote(vhost)} delete_queue {quote_for_shell(name)}"
+    )
     kind = "stream" if queue.get("type") == "stream" else "queue"
     head = (
         f"{kind} {name} in vhost {vhost} is no longer declared, and holds {_count_messages(queue)}"

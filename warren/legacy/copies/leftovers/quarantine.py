@@ -11,8 +11,8 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
-from warren.clients.stack.queues import delete_shovel, list_readable_queues, list_shovels
-from warren.clients.stack.region import LiveRegion, api_path
+from warren.clients.stack.queues import delete_shovel, list_shovels
+from warren.clients.stack.region import LiveRegion, api_path, list_queues
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.legacy.copies.leftovers.declarations import (
@@ -66,7 +66,7 @@ class Quarantine:
         state = self._check_closed()
         with self._region.management() as management:
             return find_undelivered(
-                self._document, list_readable_queues(management), list_shovels(management), state
+                self._document, list_queues(management), list_shovels(management), state
             )
 
     def select_delivered(

@@ -16,12 +16,12 @@ from warren.clients.stack.queues import (
     create_shovel,
     delete_shovel,
     index_message_counts,
-    list_readable_queues,
     list_shovels,
 )
 from warren.clients.stack.region import (
     LiveRegion,
     SilentRegionError,
+    list_queues,
     refuse_long_silence,
 )
 from warren.components.shared.json_types import JsonMapping
@@ -90,7 +90,7 @@ def run_moves(
         guard()
         try:
             with region.management() as management:
-                there = index_message_counts(list_readable_queues(management))
+                there = index_message_counts(list_queues(management))
                 made = list_shovels(management)
                 silent = time.monotonic()
                 running = sum(_is_running(course, made) for course in courses)

@@ -14,6 +14,8 @@
 
 %% `MAX_CLIENT_QUEUES` of `cardinality.py`.
 -define(CAP, 500).
+%% AMQP 1.0 and MQTT allow far longer names, a few of which would exceed the memory for the page of metrics.
+-define(MAX_NAME_BYTES, 255).
 %% Queues that are looked up in one request.
 -define(CHUNK, 250).
 
@@ -53,7 +55,7 @@ read_depths(Broker) ->
       || Node <- maps:get(running, warren_agent_node:status()),
          {ok, Rows} <- [warren_agent_broker:call_on(Broker, Node, ets, tab2list, [queue_coarse_metrics])],
          {{resource, Vhost, queue, Name}, Ready, Held, _, _} <- Rows, is_integer(Ready), is_integer(Held),
-         not warren_agent_coverage:is_internal_queue(Name)}.
+         byte_size(Name) =< ?MAX_NAME_BYTES, not warren_agent_coverage:is_internal_queue(Name)}.
 
 %% Streams are left out too, since they keep consumed messages.
 -spec keep_lasting([row()], broker()) -> [row()].

@@ -236,8 +236,8 @@ format_labels(Labels) ->
 -spec escape_label(atom() | binary()) -> iodata().
 escape_label(Value) when is_atom(Value) -> atom_to_binary(Value);
 escape_label(Value) ->
-    [case Byte of $\\ -> "\\\\"; $" -> "\\\""; $\n -> "\\n"; _ -> Byte end
-     || <<Byte>> <= warren_agent_text:escape_invalid(Value)].
+    << <<(case Byte of $\\ -> <<"\\\\">>; $" -> <<"\\\"">>; $\n -> <<"\\n">>; _ -> <<Byte>> end)/binary>>
+       || <<Byte>> <= warren_agent_text:escape_invalid(Value) >>.
 
 -spec format_number(number()) -> iodata().
 format_number(Value) when is_integer(Value) -> integer_to_binary(Value);

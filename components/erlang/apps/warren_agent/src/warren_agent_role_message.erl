@@ -1,7 +1,7 @@
 %% The message by which regions tell each other their roles, once a second. Only the latest counts. Pure.
 -module(warren_agent_role_message).
 
--export([encode/1, decode/1, is_outdated/2, message_type/0]).
+-export([encode/1, encode_within/2, decode/1, is_outdated/2, message_type/0]).
 
 -export_type([message/0]).
 
@@ -19,6 +19,9 @@
                      voter => warren_agent_ballot:statement(),
                      sequence => #{sender := binary(), number := integer()}}.
 
+%% The least `max_message_size` that a stack can have.
+-define(SMALLEST_LIMIT, 1024).
+
 -spec message_type() -> binary().
 message_type() -> <<"warren.role">>.
 
@@ -26,6 +29,15 @@ message_type() -> <<"warren.role">>.
 encode(#{role := Role} = Message) ->
     Fields = maps:merge((maps:remove(role, Message))#{v => 1}, warren_agent_role:to_fields(Role)),
     iolist_to_binary(warren_agent_text:encode_json(Fields)).
+
+%% Leaves out the inventory if the brokers would refuse the message, since applications choose its names.
+-spec encode_within(message(), fun(() -> MaxBytes :: non_neg_integer())) -> binary().
+encode_within(Message, ReadLimit) ->
+    Whole = encode(Message),
+    case byte_size(Whole) =< ?SMALLEST_LIMIT orelse byte_size(Whole) =< ReadLimit() of
+        true -> Whole;
+        false -> encode(maps:remove(inventory, Message))
+    end.
 
 %% An error for a message of another version.
 -spec decode(binary()) -> {ok, message()} | {error, term()}.

@@ -29,7 +29,7 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
     Config = warren_agent_config:current(),
     case {warren_agent_node:is_active(), list_role_queues(Config)} of
         {true, [_ | _] = RoleQueues} ->
-            Message = build_message(read_status(Config, Broker), Clock()),
+            Message = build_message(read_status(Config, Broker), Clock(), Broker),
             lists:foldl(fun(RoleQueue, Open) -> send_or_consume(RoleQueue, Message, Broker, Open) end,
                         warren_agent_channels:close_all_except(RoleQueues, Broker, Channels), RoleQueues);
         _ ->
@@ -57,19 +57,27 @@ read_status(#{fence := off, region := Region}, Broker) ->
 read_status(_, _) -> warren_agent_fence:status().
 
 %% none: the role is not known yet.
--spec build_message(off | unknown | map(), integer()) -> none | binary().
-build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region := Region}, Now) ->
+-spec build_message(off | unknown | map(), integer(), warren_agent_broker:broker()) -> none | binary().
+build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region := Region}, Now, Broker) ->
     Inventory = #{inventory => All || All <- [warren_agent_inventory:summaries(?MAX_NAMED)], All =/= #{}},
     Voter = #{voter => Statement || #{} = Statement <- [warren_agent_voter:statement()]},
     Sequence = #{sender => warren_agent_cache:get(role_sender, <<>>),
                  number => erlang:unique_integer([monotonic, positive])},
-    warren_agent_role_message:encode(
+    warren_agent_role_message:encode_within(
       (maps:merge(maps:merge(warren_agent_promotion:last_replay(), Inventory), Voter))
           #{source => Region, time => Now, role => Role, open => Open, boot => Boot,
             sequence => Sequence,
             heard => #{Source => PeerBoot
-                       || Source := #{boot := PeerBoot} <- last_messages()}});
-build_message(_, _) -> none.
+                       || Source := #{boot := PeerBoot} <- last_messages()}},
+      fun() -> read_size_limit(Broker) end);
+build_message(_, _, _) -> none.
+
+-spec read_size_limit(warren_agent_broker:broker()) -> non_neg_integer().
+read_size_limit(Broker) ->
+    case warren_agent_broker:call(Broker, application, get_env, [rabbit, max_message_size]) of
+        {ok, {ok, Bytes}} when is_integer(Bytes) -> Bytes;
+        _ -> 0
+    end.
 
 -spec send_or_consume(warren_agent_config:role_queue(), none | binary(), warren_agent_broker:broker(),
                       channels()) -> channels().

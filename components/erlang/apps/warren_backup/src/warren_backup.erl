@@ -128,18 +128,11 @@ store_snapshot(#{config := #{<<"region">> := Region}, work := WorkDir, restic :=
 %% Writes the definitions and the configuration, and returns the SHA-256 of each file by name.
 -spec write_documents(job()) -> #{binary() => binary()}.
 write_documents(#{http := Http, given := ConfigDir, work := WorkDir}) ->
-    #{<<"exchanges">> := Exchanges} = Export = warren_topology_http:read(Http, "/api/definitions", #{}),
-    %% An export omits internal exchanges, but has their bindings.
-    Internal = [Exchange
-                || #{<<"internal">> := true} = Exchange
-                       <- warren_topology_http:read(
-                            Http, "/api/exchanges?disable_stats=true&columns=vhost,name,type,"
-                                  "durable,auto_delete,internal,arguments", [])],
     maps:map(fun(Name, Content) ->
                      ok = file:write_file(filename:join(WorkDir, Name), Content),
                      binary:encode_hex(crypto:hash(sha256, Content), lowercase)
              end,
-             #{<<"definitions.json">> => json:encode(Export#{<<"exchanges">> := Exchanges ++ Internal}),
+             #{<<"definitions.json">> => json:encode(warren_backup_definitions:export(Http)),
                <<"declared.json">> => read_file(ConfigDir, "declared.json"),
                <<"copies.json">> => read_file(ConfigDir, "copies.json")}).
 

@@ -63,8 +63,15 @@ describe_queue(Queue, States) ->
             _ ->
                 {classic, [amqqueue:qnode(Queue)], [], 1}
         end,
-    #{vhost => Vhost, name => Name, type => Type, size => Size,
+    #{vhost => Vhost, name => escape_invalid(Name, <<>>), type => Type, size => Size,
       members => name_brokers(Members), synced => name_brokers(Synced)}.
+
+%% A classic queue's name may be any bytes, and the survey is sent as JSON.
+-spec escape_invalid(binary(), binary()) -> binary().
+escape_invalid(<<Character/utf8, Rest/binary>>, Text) -> escape_invalid(Rest, <<Text/binary, Character/utf8>>);
+escape_invalid(<<Byte, Rest/binary>>, Text) ->
+    escape_invalid(Rest, <<Text/binary, "\\x", (binary:encode_hex(<<Byte>>))/binary>>);
+escape_invalid(<<>>, Text) -> Text.
 
 -spec list_members(term()) -> [node()].
 list_members(Queue) ->

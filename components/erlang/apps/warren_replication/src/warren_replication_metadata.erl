@@ -18,6 +18,7 @@
 -define(STALE, 60_000).
 %% The most entries that are read.
 -define(ENTRIES, 100).
+-define(MAX_FILE_NAME, 255).
 
 -spec new() -> position().
 new() -> {none, erlang:monotonic_time(millisecond)}.
@@ -57,7 +58,15 @@ catch_up(Timeout) -> ok = rabbit_khepri:fence(Timeout).
 
 %% Returns the queues' records as this broker has them. rabbit_amqqueue:list/0 would wait for every broker.
 -spec list_queues() -> [tuple()].
-list_queues() -> rabbit_db_queue:get_all().
+list_queues() -> lists:filter(fun can_start/1, rabbit_db_queue:get_all()).
+
+%% RabbitMQ records a stream whose name is too long for its directory, and tries to start it for ever.
+-spec can_start(tuple()) -> boolean().
+can_start(Record) ->
+    case amqqueue:get_type_state(Record) of
+        #{name := Directory} when length(Directory) > ?MAX_FILE_NAME -> false;
+        _ -> true
+    end.
 
 -spec list_queues(Vhost :: binary()) -> [tuple()].
 list_queues(Vhost) -> rabbit_db_queue:get_all(Vhost).

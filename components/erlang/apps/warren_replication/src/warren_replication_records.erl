@@ -17,8 +17,13 @@ encode_offset(Offset) -> encode($O, {Offset, 0}, [<<>>, <<>>, <<>>, <<>>]).
 -spec encode_queue(#{id := binary(), vhost := binary(), name := binary(), arguments := list(), _ => _}) ->
           iodata().
 encode_queue(#{id := Id, vhost := Vhost, name := Name, arguments := Arguments}) ->
-    encode_event(#{queue => Id, vhost => Vhost, name => Name,
-                   arguments => rabbit_misc:amqp_table(Arguments)}).
+    Storable = maps:filter(fun is_json/2, rabbit_misc:amqp_table(Arguments)),
+    encode_event(#{queue => Id, vhost => Vhost, name => Name, arguments => Storable}).
+
+%% A client may name an argument by any bytes. RabbitMQ knows no such argument.
+-spec is_json(binary(), term()) -> boolean().
+is_json(Key, Value) ->
+    try json:encode([Key, Value]) of _ -> true catch error:_ -> false end.
 
 %% Returns a record for each message that this region can decode. The replica's report names the others'
 %% queues.

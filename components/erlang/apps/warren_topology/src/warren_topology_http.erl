@@ -2,11 +2,12 @@
 -module(warren_topology_http).
 
 -export([connect/4, new_client/3, for_node/2, wait_until_up/1, pause/1]).
--export([get/2, get_once/2, get_page/3, delete/2, put/3, post/3, read/3, write/3, remove/2]).
+-export([get/2, get_page/3, delete/2, put/3, post/3, read/3, read_bytes/3, write/3, remove/2]).
 
 -export_type([client/0, answer/0, method/0, send/0]).
 
--type method() :: get | delete | put | post.
+%% get_terms: a GET that prefers Erlang's term format to JSON.
+-type method() :: get | get_terms | delete | put | post.
 -type answer() :: {pos_integer(), binary()} | {error, term()}.
 %% Sends one request: method, URL, body ("" for none).
 -type send() :: fun((method(), string(), binary()) -> answer()).
@@ -54,9 +55,6 @@ pause(#client{pause = Pause}) -> timer:sleep(Pause).
 -spec get(client(), iodata()) -> answer().
 get(Client, Path) -> request(Client, get, Path, <<>>, ?ATTEMPTS).
 
--spec get_once(client(), iodata()) -> answer().
-get_once(Client, Path) -> request_once(Client, get, Path, <<>>).
-
 %% Asks once for a page that the same service has on another port.
 -spec get_page(client(), inet:port_number(), string()) -> answer().
 get_page(#client{base = Base} = Client, Port, Path) ->
@@ -66,9 +64,27 @@ get_page(#client{base = Base} = Client, Port, Path) ->
 
 %% The object at a path, or Missing. Any other answer ends the job, here and below.
 -spec read(client(), iodata(), Missing) -> json:decode_value() | Missing.
-read(Client, Path, Missing) ->
-    case get(Client, Path) of
-        {200, Body} -> json:decode(Body);
+read(Client, Path, Missing) -> warren_topology_terms:escape_invalid(read_bytes(Client, Path, Missing)).
+
+%% The same, with names that may not be UTF-8. RabbitMQ fails on the JSON of those, or ends it halfway.
+-spec read_bytes(client(), iodata(), Missing) -> json:decode_value() | Missing.
+read_bytes(Client, Path, Missing) ->
+    First = request_once(Client, get, Path, <<>>),
+    Answer = case First of
+                 {500, _} -> First;
+                 _ -> retry(First, Client, get, Path, <<>>, ?ATTEMPTS)
+             end,
+    case Answer of
+        {200, Body} -> try json:decode(Body) catch error:_ -> read_terms(Client, Path, Missing) end;
+        {404, _} -> Missing;
+        {500, _} -> read_terms(Client, Path, Missing);
+        Other -> warren_topology_log:fail_on_answer(Path, Other)
+    end.
+
+-spec read_terms(client(), iodata(), Missing) -> json:decode_value() | Missing.
+read_terms(Client, Path, Missing) ->
+    case request(Client, get_terms, Path, <<>>, ?ATTEMPTS) of
+        {200, Body} -> warren_topology_terms:decode(Body);
         {404, _} -> Missing;
         Other -> warren_topology_log:fail_on_answer(Path, Other)
     end.
@@ -120,7 +136,10 @@ wait_until_up(Client, Left, _) ->
 
 -spec request(client(), method(), iodata(), binary(), pos_integer()) -> answer().
 request(Client, Method, Path, Body, Left) ->
-    Answer = request_once(Client, Method, Path, Body),
+    retry(request_once(Client, Method, Path, Body), Client, Method, Path, Body, Left).
+
+-spec retry(answer(), client(), method(), iodata(), binary(), pos_integer()) -> answer().
+retry(Answer, Client, Method, Path, Body, Left) ->
     case is_retryable(Answer) andalso Left > 1 of
         true ->
             timer:sleep(Client#client.pause),
@@ -137,6 +156,8 @@ request_once(#client{base = Base, send = Send}, Method, Path, Body) ->
     Send(Method, lists:flatten(io_lib:format("~s~ts", [Base, Path])), Body).
 
 -spec send(method(), string(), [{string(), string()}], binary(), [term()]) -> answer().
+send(get_terms, Url, Headers, Body, Options) ->
+    send(get, Url, [{"accept", "application/bert, application/json;q=0.5"} | Headers], Body, Options);
 send(Method, Url, Headers, Body, Options) ->
     Request = case Method of
                   get -> {Url, Headers};

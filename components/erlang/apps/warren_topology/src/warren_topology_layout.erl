@@ -14,12 +14,6 @@
 %% Policies, or operator policies.
 -type level() :: user | operator.
 
--define(QUEUES, "/api/queues?columns=vhost,name").
-%% `UTF8_PATTERN` of `utf8.py`.
--define(UTF8, "(?-i)^(?:[\\x00-\\x7F]++|(?:[\\xC2-\\xDF]|\\xE0[\\xA0-\\xBF]|\\xED[\\x80-\\x9F]|"
-              "(?:[\\xE1-\\xEC\\xEE\\xEF]|\\xF0[\\x90-\\xBF]|[\\xF1-\\xF3][\\x80-\\xBF]|\\xF4[\\x80-\\x8F])"
-              "[\\x80-\\xBF])[\\x80-\\xBF])*+\\z").
-
 %% A vhost that does not exist has nothing.
 -spec read(warren_topology_http:client(), binary()) -> layout().
 read(Client, Vhost) ->
@@ -29,26 +23,10 @@ read(Client, Vhost) ->
         || Section
             <- ["queues", "exchanges", "bindings", "policies", "operator-policies"]}).
 
-%% Returns vhost and name of each queue whose name is UTF-8. One other name makes RabbitMQ's whole list fail.
--spec list_queues(warren_topology_http:client()) -> [{binary(), binary()}].
+-spec list_queues(warren_topology_http:client()) -> [{Vhost :: binary(), Name :: binary()}].
 list_queues(Client) ->
-    Queues = case warren_topology_http:get_once(Client, ?QUEUES) of
-                 {200, Body} -> json:decode(Body);
-                 {500, _} -> list_readable_queues(Client, 1);
-                 _ -> warren_topology_http:read(Client, ?QUEUES, [])
-             end,
+    Queues = warren_topology_http:read(Client, "/api/queues?columns=vhost,name", []),
     [{Vhost, Name} || #{<<"vhost">> := Vhost, <<"name">> := Name} <- Queues].
-
-%% RabbitMQ filters only a list in pages.
--spec list_readable_queues(warren_topology_http:client(), pos_integer()) -> [json:decode_value()].
-list_readable_queues(Client, Page) ->
-    Path = [?QUEUES, "&use_regex=true&name=", uri_string:quote(?UTF8),
-            "&page_size=500&page=", integer_to_list(Page)],
-    #{<<"items">> := Queues, <<"page_count">> := Pages} = warren_topology_http:read(Client, Path, none),
-    case Page < Pages of
-        true -> Queues ++ list_readable_queues(Client, Page + 1);
-        false -> Queues
-    end.
 
 %% Lists: the answers of the management API, by the first part of their paths.
 -spec build_layout(binary(), #{string() => json:decode_value()}) -> layout().

@@ -58,6 +58,6 @@ connections_are_closed_in_batches_test() ->
 
 a_refusal_fails_the_job_test_() ->
     [?_assertThrow({failed, _}, warren_topology_connections:close_for_users(Client, [<<"gone">>], 0))
-     || Answers <- [#{{get, ?LIST} => {500, <<>>}},
+     || Answers <- [#{{get, ?LIST} => {503, <<>>}},
                     #{{get, ?LIST} => {200, open()}, {delete, ?LEFT} => {403, <<>>}}],
         {Client, _} <- [warren_topology_fake:client(Answers)]].

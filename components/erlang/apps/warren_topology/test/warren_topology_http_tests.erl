@@ -48,3 +48,9 @@ timeout_names_the_api_test() ->
     ?assertThrow({failed, <<"the management API at https://broker:15671 did not answer", _/binary>>},
                  warren_topology_http:wait_until_up(Client)),
     ?assertEqual(60, length(warren_topology_fake:asked(Log))).
+
+a_list_with_a_name_that_is_not_utf8_is_read_test_() ->
+    Terms = {200, term_to_binary([[{name, <<"caf", 233>>}]])},
+    [?_assertEqual([#{<<"name">> => <<"caf\\xE9">>}], warren_topology_http:read(Client, "/x", none))
+     || Json <- [{500, <<>>}, {200, <<"[{">>}],
+        {Client, _} <- [warren_topology_fake:client(#{{get, "/x"} => Json, {get_terms, "/x"} => Terms})]].

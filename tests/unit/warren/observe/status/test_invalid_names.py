@@ -5,8 +5,13 @@ import shlex
 import pytest
 
 from tests.unit.warren.observe.status.regions import estate
+from warren.clients.erlang_terms import InvalidText
 from warren.clients.rabbitmq import ManagementError
-from warren.observe.status.invalid_names import describe_invalid_names, tolerate_invalid_names
+from warren.observe.status.invalid_names import (
+    describe_invalid_definitions,
+    describe_invalid_names,
+    tolerate_invalid_names,
+)
 
 __all__ = ["estate"]
 
@@ -21,15 +26,15 @@ def failing(estate):
     return estate
 
 
-def test_status_names_the_queue_and_still_reports_alarms(failing, monkeypatch):
+def test_status_names_the_queue_and_still_reports_alarms(estate, monkeypatch):
     monkeypatch.setattr("warren.clients.agent.fetch_state", lambda *_: build_state(b"caf\xe9"))
-    failing.east.brokers["rabbitmq-0"].answers["/api/nodes"][0]["mem_alarm"] = True
-    east = failing.status().regions["east"]
+    estate.east.brokers["rabbitmq-0"].answers["/api/nodes"][0]["mem_alarm"] = True
+    east = estate.status().regions["east"]
     alarm, invalid = east.problems
     assert alarm == "rabbit@rabbitmq-0: memory alarm"
     assert invalid.startswith(r'the name of queue "caf\xE9" in vhost shop is not UTF-8')
     assert east.lasting == [invalid]
-    assert not east.compared
+    assert east.compared
 
 
 def test_a_failure_that_no_name_explains_is_reported(failing):
@@ -51,3 +56,18 @@ def test_a_name_stays_text_for_the_terminal_the_shell_and_erlang():
     assert text.isprintable()
     _, _, expression = shlex.split(text.partition("kubectl")[2])
     assert r'(<<"shop">>, queue, <<"\xE9\x1B\x27\x22\x5C\x24">>)' in expression
+
+
+def test_binding_keys_and_nested_arguments_are_named():
+    invalid = InvalidText.escape(b"\xe9")
+    ends = {"vhost": "shop", "source": "orders", "destination_type": "queue"}
+    live = {
+        "queues": [{"vhost": "shop", "name": "work", "arguments": {"x": [{invalid: 1}]}}],
+        "bindings": [
+            ends | {"destination": "work", "routing_key": invalid},
+            ends | {"destination": "fine", "routing_key": r"\xE9"},
+        ],
+    }
+    argument, binding = describe_invalid_definitions(live, "kubectl")
+    assert argument.startswith('an argument of queue "work" in vhost shop is not UTF-8')
+    assert binding.startswith('a binding of queue "work" to exchange "orders" in vhost shop')
