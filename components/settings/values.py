@@ -54,9 +54,9 @@ def _string_schema(pattern: str) -> dict[str, Any]:
 
 def _validate_bytes(value: str) -> str:
     if value.endswith("m"):
-        raise ValueError(f"'{value}' is in thousandths of a byte; write for example 512Mi or 20Gi")
+        raise ValueError(f"'{value}' is in thousandths of a byte; write a size such as 4Gi")
     if parse_quantity(value) <= 0:
-        raise ValueError(f"'{value}' is not greater than zero; write for example 512Mi or 20Gi")
+        raise ValueError(f"'{value}' is not greater than zero; write a size such as 4Gi")
     return value
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Generator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
@@ -272,7 +273,13 @@ def _raise_small_storage(broker: JsonObject, notes: Notes) -> None:
         "disk_free_limit", default.configuration.disk_free_limit
     )
     needed = parse_quantity_or_zero(limit) + 2 * DEFAULT_WAL_BYTES
-    if 0 < parse_quantity_or_zero(storage) < needed < math.inf:
+    if re.fullmatch("0+([KMGT]i?)?", str(storage)) and needed < math.inf:
+        broker["storage"] = f"{math.ceil(needed / 2**30) + 1}Gi"
+        notes.add_change(
+            ("broker", "storage"),
+            f"{broker['storage']} instead of no volume, since each broker needs one",
+        )
+    elif 0 < parse_quantity_or_zero(storage) < needed < math.inf:
         broker["storage"] = f"{math.ceil(needed / 2**30) + 1}Gi"
         notes.add_change(
             ("broker", "storage"),

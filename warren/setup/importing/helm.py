@@ -149,6 +149,10 @@ def convert_release(
     values = drop_placeholders(given, TEMPLATED, notes)
     if is_unknown_chart(release):
         context = release.values
+        if values.pop("definitions", None):
+            notes.add_omission(
+                "definitions", "this chart's format is unknown; import an export of them"
+            )
         notes.add_change(
             ("broker",),
             "the chart seems to be neither Bitnami's nor CloudPirates', so its defaults and users are "

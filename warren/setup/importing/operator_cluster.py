@@ -102,7 +102,7 @@ def _convert_spec(spec: JsonObject, file: str, source: ImportSource, notes: Note
     kubernetes_fields.convert_placement(spec, broker, notes)
     services.convert_service(spec.get("service"), broker, notes, {})
     persistence = spec.get("persistence") or {}
-    if persistence.get("storage"):
+    if persistence.get("storage") not in (None, ""):
         broker["storage"] = str(persistence["storage"])
     source.storage_class = persistence.get("storageClassName") or source.storage_class
     rabbitmq = spec.get("rabbitmq") or {}

@@ -196,11 +196,15 @@ def merge_values(lower: JsonObject, upper: JsonObject) -> JsonObject:
 
 
 def is_unknown_chart(release: Release) -> bool:
-    """Returns whether the values name an image, and nothing points to Bitnami's or CloudPirates' chart."""
+    """Returns whether the values have an image or foreign keys, and nothing points to a known chart."""
     values = release.values
     image = values.get("image")
     has_image = isinstance(image, str) or mapping_at(image).keys() & {"repository", "name"}
-    return bool(has_image) and not (
+    # Neither known chart has keys such as rabbitmqUsername, or the sections of definitions as texts.
+    has_foreign_keys = any(re.match("rabbitmq[A-Z]", str(key)) for key in values) or any(
+        isinstance(mapping_at(values, "definitions").get(key), str) for key in ("queues", "users")
+    )
+    return bool(has_image or has_foreign_keys) and not (
         re.search("bitnami|cloudpirates", f"{release.chart} {image}", re.IGNORECASE)
         or values.keys() & {"extraConfiguration", *_RABBITMQ_CHART_KEYS}
         or mapping_at(values, "auth").keys() & _AUTH_KEYS

@@ -27,3 +27,11 @@ def test_the_keys_of_helm_create_identify_no_chart(write, image):
 )
 def test_a_user_that_the_values_do_not_name_is_reported_as_the_charts(write, values):
     assert "user 'user' is the default of Bitnami's chart" in Import(write(values)).report
+
+
+def test_an_unknown_chart_without_an_image_gets_no_invented_user():
+    found = Import("ha-chart.yaml")
+    assert (found.users, found.broker["replicas"]) == ({}, 3)
+    assert "neither Bitnami's nor CloudPirates'" in found.report
+    assert "the chart ignores it" not in found.report
+    assert "definitions" in found.left_out

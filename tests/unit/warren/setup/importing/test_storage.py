@@ -1,5 +1,7 @@
 """A volume has room for the write-ahead log above the limit of the disk alarm."""
 
+import re
+
 import pytest
 
 from tests.unit.warren.setup.importing.brought_files import Import
@@ -34,3 +36,17 @@ def test_a_small_volume_is_not_blamed_on_an_unwritten_key():
     values["broker"]["storage"] = "1Gi"
     with pytest.raises(SettingsError, match=r"warren:broker\.storage: 1Gi .* default"):
         parse(values)
+
+
+def test_a_broker_without_a_volume_gets_a_small_one():
+    assert "broker.storage: 4Gi instead of no volume" in Import("no-volume.yaml").report
+
+
+def test_each_size_that_the_error_for_no_storage_advises_is_accepted():
+    values = Import("no-volume.yaml").values
+    values["broker"]["storage"] = "0"
+    with pytest.raises(SettingsError, match=r"\d+Gi") as refusal:
+        parse(values, "dev")
+    for size in re.findall(r"\d+[MG]i", str(refusal.value)):
+        values["broker"]["storage"] = size
+        parse(values, "dev")
