@@ -12,6 +12,7 @@ import pulumi
 from warren.components.estates.resources import EstateResources
 from warren.components.failover.failover import Failover
 from warren.components.guards import Owner, guard_component
+from warren.components.guards.outside.rules import check_outside_links
 from warren.components.guards.sample_values import check_sample_values
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq_cluster import RabbitMQCluster
@@ -141,6 +142,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         taken = claim_estate_namespaces(name, args.settings, args.providers)
         refuse_arguments("Estate", name, taken)
         check_sample_values("Estate", name, arguments)
+        args = replace(args, settings=check_outside_links(args.context, args.settings))
         refuse_large(args.context, args.settings)
 
         self._args = args

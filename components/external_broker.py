@@ -7,6 +7,7 @@ from typing import Any, ClassVar, Unpack
 
 import pulumi
 
+from warren.components.settings.keywords.broker_url import split_broker_url
 from warren.components.settings.keywords.validation import (
     find_unknown_arguments,
     parse_arguments,
@@ -38,6 +39,7 @@ class ExternalBroker:
         self,
         name: str,
         *,
+        url: pulumi.Input[str] | None = None,
         password: pulumi.Input[str] | None = None,
         client_certificate: pulumi.Input[str] | None = None,
         **arguments: Unpack[ExternalBrokerKeywords],
@@ -45,24 +47,34 @@ class ExternalBroker:
         """Validates the address and the login.
 
         Args:
+            url: a hoster's amqps://USER:PASSWORD@HOST/VHOST, in place of `uri`, `user`, `password` and
+                `vhost`. Without a path, the vhost is `/`.
             password: that of `user`.
             client_certificate: a certificate and its private key (PEM). Without `user`, links log in by it.
         """
-        self.name, self.password, self.client_certificate = name, password, client_certificate
-        known = [*self.ARGUMENTS.model_fields, "password", "client_certificate"]
+        known = [*self.ARGUMENTS.model_fields, "url", "password", "client_certificate"]
         refuse_arguments("ExternalBroker", name, find_unknown_arguments(arguments, known))
-        self.vhost = arguments.get("vhost")
-        self.settings = parse_arguments("ExternalBroker", name, arguments, self._validate)
+        values: dict[str, Any] = {**arguments, "password": password}
+        if url is not None:
+            given = [key for key, value in values.items() if value is not None]
+            values |= split_broker_url(name, url, given)
+        self.name = name
+        self.password: pulumi.Input[str] | None = values.pop("password")
+        self.client_certificate = client_certificate
+        self.settings, self.vhost = parse_arguments("ExternalBroker", name, values, self._validate)
 
-    def _validate(self, values: Mapping[str, Any]) -> tuple[External, Iterable[Finding]]:
-        given, findings = validate_by_model(ExternalBrokerArguments)(values)
-        settings = External.model_construct(
-            None,
-            **{key: one for key, one in given if key != "vhost"},
-            client_certificate=self.client_certificate is not None,
-        )
+    def _validate(
+        self, values: Mapping[str, Any]
+    ) -> tuple[tuple[External, str | None], Iterable[Finding]]:
+        """Returns the settings and the vhost, with what is wrong with them."""
+        parsed, findings = validate_by_model(ExternalBrokerArguments)(values)
+        fields = dict(parsed)
+        vhost = fields.pop("vhost")
+        has_certificate = self.client_certificate is not None
+        settings = External.model_construct(None, **fields, client_certificate=has_certificate)
         with use_wording(Wording("ExternalBroker")):
-            return settings, [*findings] or [*self._validate_login(settings)]
+            errors = [*_find_login_in_uri(values)] or [*findings]
+            return (settings, vhost), errors or [*self._validate_login(settings)]
 
     def _validate_login(self, settings: External) -> Iterator[Finding]:
         yield from settings.find_errors()
@@ -73,3 +85,9 @@ class ExternalBroker:
             )
         elif settings.user is None and self.password is not None:
             yield "password", "has no effect without user; write the user"
+
+
+def _find_login_in_uri(values: Mapping[str, Any]) -> Iterator[Finding]:
+    uri = values.get("uri")
+    if isinstance(uri, str) and "@" in uri:
+        yield "uri", "has a login; pass the whole URL as url, or user, password and vhost apart"

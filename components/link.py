@@ -1,8 +1,8 @@
-"""`FederationLink` and `ShovelLink`: links between the clusters of a program."""
+"""`FederationLink` and `ShovelLink`: links between the clusters of a program, or with a broker outside."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, ClassVar, Unpack, cast
 
@@ -23,6 +23,8 @@ from warren.components.link_ends.clusters import (
     validate_roles,
 )
 from warren.components.link_ends.external import ExternalLink
+from warren.components.link_ends.external_arguments import list_broker_warnings, parse_external_link
+from warren.components.link_ends.vhost_links import get_vhost_links
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
 from warren.components.roles.agent import build_agent_configuration
@@ -33,15 +35,18 @@ from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY, enumerate_links
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.validation.model import Loc, Model
+from warren.components.shared.inputs import as_input
 from warren.components.shared.sdk_internals import list_children
 from warren.components.state.claims import get_claims, get_declarations
-from warren.components.state.identity import claim_identity
+from warren.components.state.identity import Identity, claim_identity
 from warren.components.state.resources import OWNED_DEFINITIONS
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.owner_revision import build_link_revision
 from warren.components.types import FederationLinkKeywords, ShovelLinkKeywords
 from warren.components.virtual_host import VirtualHost
 
+_CERTIFICATE = ("warren:certificates:Certificate", "-key")
+_ONLY_IN_PROGRAMS = ("key_generation", "expires")
 _KEY_NAMES = {
     "topology.users.": "the VirtualHost's users.",
     "dr.exclude": "the Failover's exclude",
@@ -65,54 +70,70 @@ class Link(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None,
     ) -> None:
         source, target, vhost = ends
-        given = cast("object", vhost)  # not validated yet
-        root: Loc = ("links", len(given.links) if isinstance(given, VirtualHost) else 0)
-        parser = StackArguments(
-            type(self).__name__,
-            name,
-            self.ARGUMENTS,
-            self._place(root),
-            root=root,
-            names=_KEY_NAMES,
-        )
+        parser = self._describe_arguments(name, vhost)
         parser.refuse(validate_ends(source, target, vhost))
         self._vhost = vhost
         if isinstance(source, ExternalBroker) or isinstance(target, ExternalBroker):
             self._create_external(parser, source, target, arguments, opts)
-            return
-        self._source, self._target = source, target
-        roles = find_roles(source, target)
-        parser.refuse(validate_roles(roles, target, vhost))
-        token = f"warren:index:{parser.component}"
-        identity = claim_identity(token, name, opts, ("warren:certificates:Certificate", "-key"))
-        name = identity.name
-        links = self._parse(name, parser, arguments, roles or vhost.roles)
-        clusters = {one.region: one for end in (source, target) for one in list_clusters(end)}
+        else:
+            self._source = source
+            self._target = target
+            self._create_between_clusters(parser, arguments, opts)
+
+    def _describe_arguments(self, name: str, vhost: object) -> StackArguments:
+        root: Loc = ("links", len(vhost.links) if isinstance(vhost, VirtualHost) else 0)
+        places = self._locate_arguments(root)
+        return StackArguments(
+            type(self).__name__, name, self.ARGUMENTS, places, root=root, names=_KEY_NAMES
+        )
+
+    def _create_between_clusters(
+        self,
+        parser: StackArguments,
+        arguments: Mapping[str, Any],
+        opts: pulumi.ResourceOptions | None,
+    ) -> None:
+        vhost = self._vhost
+        roles = find_roles(self._source, self._target)
+        parser.refuse(validate_roles(roles, self._target, vhost))
+        identity = claim_identity(self._token, parser.name, opts, _CERTIFICATE)
+        links = self._parse_arguments(identity.name, parser, arguments, roles or vhost.roles)
+        get_vhost_links(vhost).add_own(links, parser, is_deployed=bool(identity.urns))
+
+        clusters = [*list_clusters(self._source), *list_clusters(self._target)]
+        by_region = {cluster.region: cluster for cluster in clusters}
         generation = arguments.get("key_generation", 1)
-        pairs = [LinkPair(link, clusters, vhost.topology, generation) for link in links]
+        pairs = [LinkPair(link, by_region, vhost.topology, generation) for link in links]
         parser.refuse(finding for pair in pairs for finding in pair.validate_user())
         admissions = [check_admission(pair, parser) for pair in pairs]
+
         declared = restore_primary(links[0])
         inputs = declared.model_dump(mode="json", by_alias=True, exclude_unset=True)
-        after = pulumi.ResourceOptions(depends_on=vhost.parts)
-        opts = identity.extend_options(build_object_options(allow_renewals(opts)).merge(after))
-        super().__init__(token, identity.given_name, inputs, opts)
-        vhost.links[name], vhost.roles = declared, roles or vhost.roles
+        self._register_component(identity, inputs, opts)
+        vhost.links[identity.name] = declared
+        vhost.roles = roles or vhost.roles
         self.watched = [pair.watched for pair in pairs]
         get_declarations().links += zip(self.watched, links, strict=True)
-        documents = {key: one for pair in pairs for key, one in pair.describe_candidates().items()}
-        revision = build_link_revision(f"{declared.kind}/{vhost.vhost}/{name}", documents)
+        self._create_pairs(identity.name, declared.kind, pairs, admissions)
+        self._warn_of_fixed_source()
+        self._finish_component(identity, clusters, pairs[0].user)
+
+    def _create_pairs(
+        self,
+        name: str,
+        kind: str,
+        pairs: Sequence[LinkPair],
+        admissions: Sequence[pulumi.Output[object]],
+    ) -> None:
+        documents: dict[str, Any] = {}
+        for pair in pairs:
+            documents |= pair.describe_candidates()
+        revision = build_link_revision(f"{kind}/{self._vhost.vhost}/{name}", documents)
         for pair, admitted in zip(pairs, admissions, strict=True):
             pair.source.additions.links.append(pair.watched)
             pair.target.additions.links.append(pair.watched)
             pair.create(name, admitted, revision, self)
         self._tell_primary(name, revision)
-        get_claims().additions += list_children(self)
-        for cluster in clusters.values():
-            cluster.additions.warn_if_unwatched(self)
-        self._warn_of_fixed_source()
-        self.user = pulumi.Output.from_input(pairs[0].user)
-        self.register_outputs({"user": self.user, **identity.outputs})
 
     def _create_external(
         self,
@@ -123,47 +144,63 @@ class Link(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None,
     ) -> None:
         is_inbound = isinstance(source, ExternalBroker)
-        broker, own = cast(
-            "tuple[ExternalBroker, End]", (source, target) if is_inbound else (target, source)
-        )
-        token, clusters = f"warren:index:{parser.component}", list_clusters(own)
-        identity = claim_identity(
-            token, parser.name, opts, (OWNED_DEFINITIONS, f"-{clusters[0].region}")
-        )
-        link = ExternalLink(identity.name, broker, clusters, self._vhost, is_inbound=is_inbound)
-        warnings = link.parse(self._describe_kind(identity.name)["kind"], parser, arguments)
-        after = pulumi.ResourceOptions(depends_on=self._vhost.parts)
+        broker = cast("ExternalBroker", source if is_inbound else target)
+        clusters = list_clusters(cast("End", target if is_inbound else source))
+        first_child = (OWNED_DEFINITIONS, f"-{clusters[0].region}")
+        identity = claim_identity(self._token, parser.name, opts, first_child)
+        kind = self._describe_kind(identity.name)["kind"]
+        external = ExternalLink(identity.name, kind, broker, clusters, self._vhost, is_inbound)
+        settings, links = parse_external_link(external, parser, arguments)
+        links = get_vhost_links(self._vhost).add_external(external, links, settings, parser)
+
         inputs = {"from" if is_inbound else "to": broker.name, **arguments}
-        super().__init__(
-            token,
-            parser.name,
-            inputs,
-            identity.extend_options(build_object_options(allow_renewals(opts)).merge(after)),
-        )
-        link.create(self)
-        get_claims().additions += list_children(self)
-        for text in warnings:
+        self._register_component(identity, inputs, opts)
+        self.watched = external.create(links, self)
+        for text in list_broker_warnings(external, settings):
             pulumi.log.warn(text, self)
-        self.watched, self.user = [], pulumi.Output.from_input(broker.settings.user or "")
+        self._finish_component(identity, clusters, as_input(broker.settings.user or ""))
+
+    @property
+    def _token(self) -> str:
+        return f"warren:index:{type(self).__name__}"
+
+    def _register_component(
+        self, identity: Identity, inputs: Mapping[str, Any], opts: pulumi.ResourceOptions | None
+    ) -> None:
+        after_vhost = pulumi.ResourceOptions(depends_on=self._vhost.parts)
+        guarded = build_object_options(allow_renewals(opts)).merge(after_vhost)
+        super().__init__(self._token, identity.given_name, inputs, identity.extend_options(guarded))
+
+    def _finish_component(
+        self, identity: Identity, clusters: Sequence[RabbitMQCluster], user: pulumi.Input[str]
+    ) -> None:
+        get_claims().additions += list_children(self)
+        for cluster in clusters:
+            cluster.additions.warn_if_unwatched(self)
+        self.user = pulumi.Output.from_input(user)
         self.register_outputs({"user": self.user, **identity.outputs})
 
-    def _place(self, root: Loc) -> dict[str, Loc]:
+    def _locate_arguments(self, root: Loc) -> dict[str, Loc]:
         """Returns the path in a stack file of each argument."""
-        return {key: (*root, key) for key in self.ARGUMENTS.model_fields if key != "key_generation"}
+        return {
+            key: (*root, key) for key in self.ARGUMENTS.model_fields if key not in _ONLY_IN_PROGRAMS
+        }
 
     def _describe_kind(self, name: str) -> dict[str, Any]:
         """Returns the keys that the link has in a stack file, besides its ends and the arguments."""
         raise NotImplementedError
 
-    def _parse(
+    def _parse_arguments(
         self, name: str, parser: StackArguments, arguments: Mapping[str, Any], roles: Dr | None
     ) -> list[LinkBase]:
         """Validates the link together with its vhost's others, and returns it for each pair of clusters."""
-        vhost, number = self._vhost, len(self._vhost.links)
-        source, target = (
-            PRIMARY if isinstance(end, Failover) else end.region
-            for end in (self._source, self._target)
-        )
+        if arguments.get("expires") is not None:
+            text = "is only for an ExternalBroker, where warren can't delete the queue; remove it"
+            parser.refuse([("expires", text)])
+        vhost = self._vhost
+        number = len(vhost.links)
+        source = PRIMARY if isinstance(self._source, Failover) else self._source.region
+        target = PRIMARY if isinstance(self._target, Failover) else self._target.region
         own = {**self._describe_kind(name), "from": source, "to": target, "vhost": vhost.vhost}
         regions = {
             key: describe_region(key, vhost.clusters.get(key))
@@ -175,12 +212,12 @@ class Link(pulumi.ComponentResource):
             "topology": vhost.topology,
             "links": [*vhost.links.values(), own],
         }
-        names = {f"links[{at}]": f"link '{one}'" for at, one in enumerate([*vhost.links, name])}
+        names = {f"links[{at}]": f"link '{link}'" for at, link in enumerate([*vhost.links, name])}
         # A cluster's `Firewall` counts the ranges of all its links.
         counted = [
             ("regions", key, "broker", "service", "allowed_sources")
-            for key, one in regions.items()
-            if one.cloud != "existing"
+            for key, region in regions.items()
+            if region.cloud != "existing"
         ]
         parser = replace(parser, unreported=[*parser.unreported, *counted])
         settings = replace(parser, others=others, names=names | _KEY_NAMES).parse(arguments)
@@ -299,12 +336,12 @@ class ShovelLink(Link):
         """
         self._create(name, (source, target, vhost), arguments, opts)
 
-    def _place(self, root: Loc) -> dict[str, Loc]:
+    def _locate_arguments(self, root: Loc) -> dict[str, Loc]:
         return {
             key: (*root, *key.split("_", 1))
             if key.startswith(("source_", "destination_"))
             else place
-            for key, place in super()._place(root).items()
+            for key, place in super()._locate_arguments(root).items()
         }
 
     def _describe_kind(self, name: str) -> dict[str, Any]:

@@ -1387,12 +1387,13 @@ class ShovelEndArgs(TypedDict, total=False):
     """A queue that exists there. Default: `None`."""
 
     exchange: str | None
-    """An exchange that exists there. As a source it keeps no messages while the shovel is down. Default:
-    `None`."""
+    """An exchange that exists there. As a source it keeps no messages while the shovel is down, unless the
+    shovel leads from the stack to an external cluster. Default: `None`."""
 
     routing_key: str | None
-    """With an exchange. Source: the binding key, `#` by default. Destination: the routing key, that of
-    each message by default. Default: `None`."""
+    """With an exchange. Source: the binding key; by default `#`, and all that the exchange routes for a
+    copy to an external cluster. Destination: the routing key, that of each message by default. Default:
+    `None`."""
 
     address: str | None
     """With `external`, instead of queue and exchange: an address there, by AMQP 1.0. `vhost` then has no
@@ -1497,11 +1498,12 @@ class VhostUpstreamArgs(TypedDict, total=False):
 
     message_ttl: str | None
     """Age at which messages expire in the queue that the other cluster keeps for a federated exchange;
-    never by default. Default: `None`."""
+    null for never. By default 24h if it is external, otherwise never. A deployed external upstream
+    keeps this key, `expires` and `queue_type` as they are. Default: `None`."""
 
     queue_type: Literal["classic", "quorum"] | None
-    """Type of the queue that the other cluster keeps for a federated exchange; classic by default.
-    Default: `None`."""
+    """Type of the queue that the other cluster keeps for a federated exchange. By default quorum if it is
+    external, otherwise classic. Default: `None`."""
 
     reconnect_delay: str
     """Delay before a failed link reconnects. Default: `"5s"`."""
@@ -1954,6 +1956,18 @@ class VhostShovelArgs(TypedDict, total=False):
     message_annotations: Mapping[str, str]
     """With a destination `address`: message annotations to add. RabbitMQ 4.2 and later ignore them.
     Default: empty."""
+
+    shared: bool
+    """Says that applications may also consume the queue that the shovel moves to an external cluster.
+    Without it, such a shovel gets a warning. Default: `False`."""
+
+    message_ttl: str | None
+    """For a copy of an exchange to an external cluster: age at which messages expire while that cluster is
+    unreachable; null keeps them up to max_backlog. Default: `"24h"`."""
+
+    max_backlog: str | None
+    """For a copy of an exchange to an external cluster: maximum size of the waiting messages. Beyond it
+    the oldest are dropped. By default that of a link between regions. Default: `None`."""
 
     forward_headers: bool
     """Adds the header x-shovelled. Default: `False`."""
@@ -3003,10 +3017,10 @@ class ExternalBrokerKeywords(TypedDict, total=False):
     ca: Input[str] | None
     """CA certificates (PEM) that sign its certificate; the public ones by default. Default: `None`."""
 
-    vhost: str | None
+    vhost: Input[str] | None
     """Its vhost; by default the name of each link's own. Default: `None`."""
 
-    user: str | None
+    user: Input[str] | None
     """The user that links log in as, with `password`. Default: `None`."""
 
     uris: Sequence[str]
@@ -3085,6 +3099,11 @@ class FederationLinkKeywords(TypedDict, total=False):
     key_generation: int
     """Generation of the link's key. Raise it by one if the key may have leaked: the old one is then
     refused. Default: `1`."""
+
+    expires: str | None
+    """With an `ExternalBroker` as the source: time without a connection after which that broker deletes
+    the link's queue, with its messages; never by default. A deployed link from such a broker keeps this
+    argument and `message_ttl` as they are. Default: `None`."""
 
     exchanges: Required[str]
     """Regular expression on exchange names. No queue may have the name of one of them. It covers an

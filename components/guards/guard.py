@@ -9,6 +9,7 @@ import pulumi
 
 from warren.components.guards.failover.needed_definitions import choose_definitions
 from warren.components.guards.objects import transform_object
+from warren.components.guards.outside.left_queues import warn_of_left_queues
 from warren.components.guards.protection import allow_renewals, safeguard_additions
 from warren.components.guards.unclaimed import check_unclaimed
 from warren.components.guards.update_check import Owner, UpdateCheck, describe_acceptance
@@ -103,6 +104,7 @@ def _guard(
         get_identities().mark_checked()
         if state is not None:
             check_unclaimed(state, claims, describe_acceptance(owner))
+            warn_of_left_queues(state)
         # An offline plan has to show the same safeguards as the update.
         safeguard_additions(state or DeployedState({}), claims)
 

@@ -9,6 +9,7 @@ from typing import Any
 import pulumi
 
 from warren.components.clouds import build_cloud
+from warren.components.guards.outside.rules import check_outside_links
 from warren.components.guards.protection import allow_renewals
 from warren.components.regions.peer import Peer, describe_peer
 from warren.components.regions.region import RegionComponent, RegionResources
@@ -73,6 +74,7 @@ class Joined:
         **named_parts: Any,
     ) -> None:
         complete = complete_settings(settings, context.stack, context.project)
+        complete = check_outside_links(context, complete)
         self._stack, self._regions = SharedParts(context, complete, *parts, **named_parts), regions
 
     def brokers(self, name: str) -> _Step:

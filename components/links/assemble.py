@@ -26,7 +26,10 @@ def build_link_definitions(
     Raises:
         ValueError: two kinds create an object with the same name. This is a bug, not an error of the stack.
     """
-    stack = replace(stack, linked_queues=following.list_linked_queues(region, links, stack))
+    linked = following.list_linked_queues(region, links, stack)
+    for vhost, patterns in stack.linked_queues.items():
+        linked.setdefault(vhost, []).extend(patterns)
+    stack = replace(stack, linked_queues=linked)
     parts = [
         import_link_module(of_kind[0]).build_additions(region, of_kind, stack)
         for of_kind in _group_by_kind(links).values()

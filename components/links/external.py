@@ -6,12 +6,15 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from warren.components.links.external_parameters import ExternalParameters
+from warren.components.links.outside import define_outbound_objects
 from warren.components.settings import Settings
 from warren.components.settings.models.topology.topology import (
     list_parameters_in_region,
     needs_template,
     topology_in_region,
 )
+from warren.components.settings.rules.disk_budget import default_backlog_bytes
+from warren.components.settings.rules.outside_links import list_outbound_copies, list_outside_links
 from warren.components.settings.rules.primary_links import can_follow_primary
 from warren.components.shared.json_types import Definition
 from warren.components.shared.names.external import (
@@ -26,9 +29,17 @@ from warren.components.topology.passwords import ALGORITHM
 
 
 def add_external_definitions(
-    links: LinkDefinitions, region: str, settings: Settings, passwords: Mapping[str, str]
+    links: LinkDefinitions,
+    region: str,
+    settings: Settings,
+    passwords: Mapping[str, str],
+    backlog_bytes: int | None = None,
 ) -> LinkDefinitions:
-    """Adds the definitions for external clusters and a migration to those of a region's links."""
+    """Adds the definitions for external clusters and a migration to those of a region's links.
+
+    Args:
+        backlog_bytes: the default size of an outbound queue, in place of its share of the disk.
+    """
     external = ExternalParameters(settings.external, passwords, settings.regions[region].broker)
     topology, primary = settings.topology, settings.dr.primary
     parameters: list[Definition] = []
@@ -81,7 +92,26 @@ def add_external_definitions(
     )
     if not settings.external:
         return links
+    links = _add_outbound_queues(links, region, settings, backlog_bytes)
     return _add_shovel_user(links, settings, is_fenced=region != settings.dr.witness)
+
+
+def _add_outbound_queues(
+    links: LinkDefinitions, region: str, settings: Settings, backlog_bytes: int | None
+) -> LinkDefinitions:
+    copies = list_outbound_copies(list_outside_links(settings))
+    shares = default_backlog_bytes(settings.regions, [*settings.links, *copies], settings.topology)
+    for copy in copies:
+        if copy.region != region:
+            continue
+        added = define_outbound_objects(copy, settings.topology, backlog_bytes or shares[region])
+        links = replace(
+            links,
+            queues=[*links.queues, *added.queues],
+            bindings=[*links.bindings, *added.bindings],
+            policies=[*links.policies, *added.policies],
+        )
+    return links
 
 
 def _add_shovel_user(

@@ -40,18 +40,24 @@ class ExternalParameters:
         passwords: the passwords for those clusters that have a user.
         broker: the settings of the region's brokers.
         has_shovel_user: whether the region has `SHOVEL_USER`.
+        remote_vhost: the vhost in the external cluster, if the cluster decides it and not each link.
     """
 
     clusters: Mapping[str, External]
     passwords: Mapping[str, str]
     broker: Broker
     has_shovel_user: bool = True
+    remote_vhost: str | None = None
 
     def define(self, vhost: str, name: str, item: VhostShovel | VhostUpstream) -> Definition:
         """Returns the parameter of a vhost's shovel or upstream."""
         if isinstance(item, VhostShovel):
+            if queue := item.name_outbound_queue(name):
+                source = ShovelEnd.model_construct(vhost=item.source.vhost, queue=queue)
+                item = item.model_copy(update={"source": source})
             return _define_parameter(vhost, "shovel", name, self._build_shovel(vhost, item))
-        return _define_parameter(vhost, UPSTREAM_KEY, name, self._build_upstream(vhost, item))
+        value = self._build_upstream(vhost, item.with_link_defaults())
+        return _define_parameter(vhost, UPSTREAM_KEY, name, value)
 
     def define_migration_upstream(self, vhost: str, cluster: str) -> Definition:
         """Returns the upstream through which a vhost's queues fetch from the old cluster."""
@@ -130,7 +136,8 @@ class ExternalParameters:
         query = [f"heartbeat={cluster.heartbeat}", "connection_timeout=10000"]
         if cluster.user is None:
             query.append("auth_mechanism=external")
-        uris = [self._join_uri(name, uri, quote(vhost, safe=""), query) for uri in cluster.all_uris]
+        path = quote(self.remote_vhost or vhost, safe="")
+        uris = [self._join_uri(name, uri, path, query) for uri in cluster.all_uris]
         return uris[0] if len(uris) == 1 else uris
 
     def _build_amqp_1_0_uri(self, name: str, vhost: str | None) -> str:

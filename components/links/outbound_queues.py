@@ -1,7 +1,8 @@
-"""Bindings of outbound queues, which get all messages that an application's exchange routes."""
+"""Outbound queues, which get all messages that an application's exchange routes."""
 
 from __future__ import annotations
 
+from warren.components.links.objects import define_queue
 from warren.components.settings.models.topology.routing import (
     bindings_from,
     find_alternate_exchange,
@@ -12,6 +13,11 @@ from warren.components.shared.json_types import Definition
 _CATCH_ALL = {"topic": "#", "fanout": "", "headers": ""}
 """Routing key that matches all messages, by exchange type. A headers exchange routes all messages to a
 binding without arguments."""
+
+
+def define_outbound_queue(vhost: str, name: str) -> Definition:
+    """Each reconnect counts as a delivery, and a quorum queue drops messages after 20 by default."""
+    return define_queue(vhost, name, {"x-queue-type": "quorum", "x-delivery-limit": -1})
 
 
 def define_outbound_bindings(

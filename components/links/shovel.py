@@ -19,8 +19,8 @@ from warren.components.links.contract import (
     LinkPermission,
     choose_component,
 )
-from warren.components.links.objects import build_backlog_limits, define_queue, define_queue_policy
-from warren.components.links.outbound_queues import define_outbound_bindings
+from warren.components.links.objects import build_backlog_limits, define_queue_policy
+from warren.components.links.outbound_queues import define_outbound_bindings, define_outbound_queue
 from warren.components.links.shovel_parameters import (
     DestinationEndpoint,
     SourceEndpoint,
@@ -58,15 +58,7 @@ def build_additions(
             )
             for link in outgoing
         ],
-        queues=[
-            define_queue(
-                link.vhost,
-                link.outbound_queue,
-                # Each reconnect counts as a delivery, and a quorum queue drops messages after 20 by default.
-                {"x-queue-type": "quorum", "x-delivery-limit": -1},
-            )
-            for link, _ in copying
-        ],
+        queues=[define_outbound_queue(link.vhost, link.outbound_queue) for link, _ in copying],
         bindings=[
             binding
             for link, exchange in copying

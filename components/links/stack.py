@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from warren.components.links.assemble import describe_link_monitoring
 from warren.components.links.contract import LinkContext, Upstream
+from warren.components.links.outside import list_replicated_backlogs, watch_outside_link
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import group_queue_patterns, list_exclusions
 from warren.components.settings.models.fence import (
@@ -13,6 +14,7 @@ from warren.components.settings.models.fence import (
 )
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.rules.disk_budget import default_backlog_bytes, default_stream_bytes
+from warren.components.settings.rules.outside_links import list_outside_links
 from warren.components.shared.context import Context
 from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.stack_outputs import (
@@ -42,6 +44,7 @@ def build_link_context(
         exclusions=list_exclusions(settings.dr, settings.topology),
         ordered=group_queue_patterns(settings.dr.ordered),
         synchronous=settings.dr.synchronous,
+        linked_queues=list_replicated_backlogs(list_outside_links(settings)),
     )
 
 
@@ -54,6 +57,11 @@ def list_watched_links(context: Context, settings: Settings) -> list[WatchedLink
         )
         for link in settings.message_links
     ]
+
+
+def list_watched_outside_links(settings: Settings) -> list[WatchedLink]:
+    """Returns the stack's links with external clusters likewise."""
+    return [watch_outside_link(link, settings.topology) for link in list_outside_links(settings)]
 
 
 def build_link_outputs(link: WatchedLink, vhost: str) -> LinkOutputs:

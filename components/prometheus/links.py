@@ -136,7 +136,7 @@ def _absent_links_expression(expected: Sequence[tuple[WatchedLink, str]]) -> str
     """
     return " or ".join(
         f"absent({_LAG}{{link={_quote_promql(link.name)},"
-        f'from="{link.source}",to="{link.target}",by="{by}"}})'
+        f'from={_quote_promql(link.source)},to={_quote_promql(link.target)},by="{by}"}})'
         for link, by in expected
     )
 

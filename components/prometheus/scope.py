@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from warren.components.links.stack import list_watched_outside_links
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.settings import Settings
 from warren.components.settings.models.broker.broker import QUORUM_GROUP_SIZE
@@ -70,7 +71,7 @@ class RegionScope:
         alert_overrides: the stack's overrides of alerts, by alert.
         primary: the declared primary.
         lost: the regions of `dr.lost`; links to and from them raise no alerts.
-        shovels: number of the vhosts' own shovels that always run here.
+        shovels: number of the vhosts' own shovels that always run here, and are not among the links.
         shovels_while_open: number of those that run only while the region is open.
         backed_up: whether it takes backups on a schedule.
         votes: whether it is a voter of the automatic failover.
@@ -179,8 +180,9 @@ def build_region_scope(
     are_templates = [
         needs_template(item, can_be_primary=region in settings.dr.candidates)
         for _, _, item in list_parameters_in_region(topology, region, settings.dr.primary)
-        if isinstance(item, VhostShovel)
+        if isinstance(item, VhostShovel) and not item.is_outside_link
     ]
+    links = [*links, *list_watched_outside_links(settings)]
     return RegionScope(
         stack=context.stack,
         region=region,

@@ -14,7 +14,11 @@ from warren.components.backup.copies_hooks import import_copies_backup
 from warren.components.links import (
     LinkCertificates,
 )
-from warren.components.links.stack import build_link_outputs, list_watched_links
+from warren.components.links.stack import (
+    build_link_outputs,
+    list_watched_links,
+    list_watched_outside_links,
+)
 from warren.components.rabbitmq.certificates import Certificate, CertificateAuthority
 from warren.components.regions.peer import Peer
 from warren.components.roles.agent import (
@@ -104,7 +108,7 @@ class SharedParts:
         return build_agent_configuration(
             region,
             topology_in_region(topology, region),
-            links,
+            [*links, *list_watched_outside_links(settings)],
             certificate_files(
                 self.select_certificates(region),
                 has_own_certificate=settings.regions[region].broker.certificate is not None,

@@ -80,7 +80,9 @@ def _build_comparable_document(
         topology_in_region(settings.topology, region),
         users,
         {**passwords, **operators},
-        add_external_definitions(links, region, as_primary, dict.fromkeys(settings.external, "")),
+        add_external_definitions(
+            links, region, as_primary, dict.fromkeys(settings.external, ""), sizes[region]
+        ),
         hashes=hashes,
     )
     document.pop("global_parameters", None)

@@ -92,6 +92,16 @@ class DeployedState:
         ]
 
     @functools.cached_property
+    def documents(self) -> Sequence[tuple[str, Mapping[str, Any]]]:
+        """The definitions of all regions, vhosts and links, each after its region's instance label."""
+        return [
+            (read_property(outputs, "metadata", "labels", INSTANCE), document)
+            for urn, outputs in self.outputs.items()
+            if Urn.parse(urn).types[-2:] in ((OWNED_DEFINITIONS, SECRET), (TOPOLOGY, SECRET))
+            and (document := _decode_document(outputs))
+        ]
+
+    @functools.cached_property
     def instances(self) -> Collection[str | None]:
         """The instance labels of the deployed regions."""
         return {read_instance(outputs) for outputs in self.outputs.values()}

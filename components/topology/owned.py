@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pulumi
+import pulumi_random as random
 from pulumi_kubernetes import batch, core, helm, meta
 
 from warren.components.rabbitmq.broker.job_pod import RETRIED
@@ -25,7 +26,7 @@ from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHa
 from warren.components.shared.context import shorten_name
 from warren.components.shared.document_compression import pack_document
 from warren.components.shared.erlang_archive import compute_digest
-from warren.components.shared.inputs import drop_dependencies
+from warren.components.shared.inputs import drop_dependencies, mark_missing_as_unknown
 from warren.components.state.deployed import get_known_state
 from warren.components.state.origin import get_running_origin
 from warren.components.state.resources import JOB as JOB_TYPE
@@ -101,12 +102,14 @@ class OwnedDefinitionsArgs:
     - `regional`: whether other regions' stacks declare the same vhost, each with a record of its own.
     - `revision`: in a region that can become primary, the result of `owner_revision.py`.
     - `force_destroy`: the vhosts to delete with all their messages.
+    - `salt`: random, so that nobody can try passwords against the public digest. The Job ignores it.
 
     Attributes:
         document: RabbitMQ definitions, which may have keys of `owner`.
         always: keys of `owner`, also for the removal.
         on_removal: keys of `owner` for the removal alone.
         agent_configuration: what the cluster's agents should also measure.
+        has_given_password: whether the document has a password, or its hash, that could be guessed.
     """
 
     owner: OwnerName
@@ -115,6 +118,7 @@ class OwnedDefinitionsArgs:
     agent_configuration: Mapping[str, Any]
     always: Mapping[str, Any] = field(default_factory=dict[str, Any])
     on_removal: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    has_given_password: bool = False
 
 
 class OwnedDefinitions(pulumi.ComponentResource):
@@ -137,10 +141,9 @@ class OwnedDefinitions(pulumi.ComponentResource):
         self._namespace = facts.apply(lambda known: known.context.namespace)
         self._labels = facts.apply(lambda known: JOB.labels(known.context, known.region))
         owner = {"id": args.owner.id, **args.always}
-        text = args.document.apply(
-            lambda document: json.dumps(
-                {**document, "owner": {**owner, **document.get("owner", {})}}, sort_keys=True
-            )
+        salt = {"salt": self._create_salt(name)} if args.has_given_password else {}
+        text = pulumi.Output.all(args.document, salt).apply(
+            lambda known: _render_document(known[0], {**owner, **known[1]})
         )
         text = hold_owner_document(name, text)
         self._secret_name = hold_secret_name(name, args.owner.object_name)
@@ -166,6 +169,11 @@ class OwnedDefinitions(pulumi.ComponentResource):
         self.applied = pulumi.Output.all(removal.urn, drop_dependencies(self.job.urn))
         self._add_agent_configuration(name)
         self.register_outputs({})
+
+    def _create_salt(self, name: str) -> pulumi.Output[str]:
+        options = pulumi.ResourceOptions(parent=self)
+        salt = random.RandomPassword(f"{name}-digest-salt", length=32, special=False, opts=options)
+        return mark_missing_as_unknown(salt.result)
 
     def _build_metadata(self, **fields: Any) -> meta.v1.ObjectMetaArgs:
         return meta.v1.ObjectMetaArgs(namespace=self._namespace, labels=self._labels, **fields)
@@ -218,6 +226,10 @@ class OwnedDefinitions(pulumi.ComponentResource):
                 deleted_with=args.cluster.resource,
             ),
         )
+
+
+def _render_document(document: Mapping[str, Any], owner: Mapping[str, Any]) -> str:
+    return json.dumps({**document, "owner": {**owner, **document.get("owner", {})}}, sort_keys=True)
 
 
 def build_patch_metadata(

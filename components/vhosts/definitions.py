@@ -281,6 +281,7 @@ class VhostDefinitions:
                 cluster=reference,
                 document=document,
                 agent_configuration=build_agent_configuration(reference.name, topology, []),
+                has_given_password=bool(self._passwords),
                 always={
                     "operators": BUILT_IN_USERS,
                     **({"regional": True} if self._elsewhere else {}),

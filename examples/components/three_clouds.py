@@ -107,6 +107,14 @@ partner = mq.ExternalBroker(
     user="shop",
     password=config.require_secret("partnerPassword"),
 )
-mq.ShovelLink("partner", source=dr, target=partner, vhost=shop, mode="move", source_queue="outbox")
+mq.ShovelLink(
+    "partner",
+    source=dr,
+    target=partner,
+    vhost=shop,
+    mode="move",
+    source_queue="outbox",
+    shared=True,  # the role consumer may read this queue too
+)
 
 aws.Dns("names", failover=dr)

@@ -228,5 +228,5 @@
   labels:
     carrier: ${transport}
   summary: Only {{ $value }} links of type ${transport} run, fewer than are declared
-  description: Messages for those that do not run wait in the other region.
+  description: Messages for those that do not run wait in their source. Links with a broker outside count too.
   remedy: "`warren status` names them, with the reason that RabbitMQ gives."

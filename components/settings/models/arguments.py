@@ -21,6 +21,7 @@ from warren.components.settings.models.monitoring import Monitoring
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.peer_record import PeerRecord
 from warren.components.settings.models.stack import Settings, Tls
+from warren.components.settings.models.topology.parameters import Lifetime
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User, VhostName
 from warren.components.settings.models.topology.vhost import Vhost
@@ -161,6 +162,13 @@ FederationLinkArguments = create_model(
     __base__=Model,
     __doc__="Arguments of `FederationLink`.",
     key_generation=_KEY_GENERATION,
+    expires=_define_field(
+        Lifetime | None,
+        None,
+        "With an `ExternalBroker` as the source: time without a connection after which that broker deletes "
+        "the link's queue, with its messages; never by default. A deployed link from such a broker keeps "
+        "this argument and `message_ttl` as they are.",
+    ),
     **take_fields_except(FederationLink, *_ENDS),
 )
 
@@ -175,6 +183,7 @@ ShovelLinkArguments = create_model(
 )
 
 _ExternalUri = cast("Any", Annotated[AmqpUri, AcceptsOutput("amqps://output-{}.invalid".format)])
+_ExternalName = cast("Any", Annotated[ObjectName, AcceptsOutput(make_stand_in_name)])
 _ExternalCa = cast("Any", Annotated[CaCertificates, AcceptsOutput(make_stand_in_name)])
 
 ExternalBrokerArguments = create_model(
@@ -192,9 +201,11 @@ ExternalBrokerArguments = create_model(
         "CA certificates (PEM) that sign its certificate; the public ones by default.",
     ),
     vhost=_define_field(
-        ObjectName | None, None, "Its vhost; by default the name of each link's own."
+        _ExternalName | None, None, "Its vhost; by default the name of each link's own."
     ),
-    user=_define_field(ObjectName | None, None, "The user that links log in as, with `password`."),
+    user=_define_field(
+        _ExternalName | None, None, "The user that links log in as, with `password`."
+    ),
     **take_fields(External, "uris", "server_name", "heartbeat", "addresses", "namespace"),
 )
 

@@ -31,6 +31,7 @@ from warren.components.settings.values import (
     Regex,
 )
 from warren.components.shared.argument_names import is_stack_shaped
+from warren.components.shared.pending import Pending
 
 PORTS = {"amqp": 5672, "amqps": 5671}
 """Default ports, by a URI's scheme."""
@@ -151,6 +152,15 @@ class External(Model):
     def all_uris(self) -> list[str]:
         """Its addresses, whichever of `uri` and `uris` has them."""
         return self.uris if self.uri is None else [self.uri]
+
+    def locate_vhost(self, name: str, vhost: str) -> str:
+        """Returns what tells one of its vhosts from any other, even if two names stand for one broker."""
+        uri = min(self.all_uris)
+        if isinstance(vhost, Pending):
+            return f"the vhost of {name}"
+        if isinstance(uri, Pending):
+            return f"{name}/{vhost}"
+        return f"{urlsplit(uri).hostname}:{self.ports[0]}/{vhost}"
 
     @property
     def is_encrypted(self) -> bool:

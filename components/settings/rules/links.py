@@ -111,8 +111,7 @@ def find_auto_delete_ends(settings: Settings) -> Iterator[Finding]:
     """Reports links of exchanges and queues that RabbitMQ may delete by itself."""
     for number, link in enumerate_links(settings.links):
         vhost = link.find_vhost(settings.topology.vhosts)
-        ends = {end for way in link.list_routes(vhost) for end in (way.source, way.target)}
-        for what, name in sorted(ends):
+        for what, name in sorted(link.list_declared_ends(vhost)):
             declared = getattr(vhost, f"{what}s")
             if name in declared and declared[name].auto_delete:
                 yield (

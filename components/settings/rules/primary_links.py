@@ -107,15 +107,16 @@ def _resolve_parameter(settings: Settings, vhost: str, item: _Parameter) -> _Par
 def _exports_replicated_queue(settings: Settings, vhost: str, shovel: VhostShovel) -> bool:
     """A returned region would send such a queue's messages that the new primary has sent already."""
     source = shovel.source
-    if shovel.regions is not None or shovel.destination.external is None or source.queue is None:
+    patterns = list_exclusions(settings.dr, settings.topology).get(source.vhost or vhost, [])
+    if shovel.regions is not None or shovel.destination.external is None or patterns is None:
         return False
+    if source.queue is None:
+        return shovel.has_outbound_queue
     declared = settings.topology.vhosts.get(source.vhost or vhost)
     queue = None if declared is None else declared.queues.get(source.queue)
-    patterns = list_exclusions(settings.dr, settings.topology).get(source.vhost or vhost, [])
     return (
         queue is not None
         and queue.type == "quorum"
-        and patterns is not None
         and not any(matches_pattern(pattern, source.queue) for pattern in patterns)
     )
 

@@ -12,7 +12,6 @@ from dataclasses import dataclass
 
 from warren.components.settings.models.links.base import LinkBase, LinkRoute, enumerate_links
 from warren.components.settings.models.stack import Settings
-from warren.components.settings.models.topology.exchanges import BUILT_IN_EXCHANGES
 from warren.components.settings.models.topology.routing import (
     RoutingNode,
     bindings_from,
@@ -55,7 +54,7 @@ class _Message:
 
 def validate_link_routes(settings: Settings) -> Iterator[Finding]:
     """Reports competing consumers, loops and duplicate deliveries among the links of each vhost."""
-    primaries = {_find_primary(link) for link in settings.links} - {None}
+    primaries = {link.required_primary for link in settings.links} - {None}
     reported: dict[Loc, str | None] = {}
     for primary in sorted(primaries, key=lambda name: (name != settings.dr.primary, name)) or [
         None
@@ -63,22 +62,25 @@ def validate_link_routes(settings: Settings) -> Iterator[Finding]:
         links = [
             (number, link)
             for number, link in enumerate_links(settings.links)
-            if _find_primary(link) in (None, primary)
+            if link.required_primary in (None, primary)
         ]
-        for finding in prefix_findings((), _validate_routes(settings.topology, links)):
+        for finding in prefix_findings((), _validate_routes(settings, links)):
             # The same fault with another primary is no news.
             if reported.setdefault(finding[0], primary) == primary:
                 yield finding
 
 
-def _find_primary(link: LinkBase) -> str | None:
-    """Returns the region that has to be the primary for the link to carry messages, if any."""
-    return {"from": link.from_, "to": link.to}.get(link.primary_end)
+def _describe_vhost(settings: Settings, region: str, name: str) -> Vhost:
+    """Nothing is known of the bindings in a broker outside."""
+    if region not in settings.regions:
+        return Vhost()
+    return topology_in_region(settings.topology, region).vhosts[name]
 
 
 def _validate_routes(
-    topology: Topology, links: Sequence[tuple[int, LinkBase]]
+    settings: Settings, links: Sequence[tuple[int, LinkBase]]
 ) -> Iterator[Finding]:
+    topology = settings.topology
     for name in topology.vhosts:
         steps = [
             _Step(number, link, route)
@@ -88,7 +90,7 @@ def _validate_routes(
         ]
         regions = sorted({end for step in steps for end in (step.link.from_, step.link.to)})
         graph = _Graph(
-            steps, {region: topology_in_region(topology, region).vhosts[name] for region in regions}
+            steps, {region: _describe_vhost(settings, region, name) for region in regions}
         )
         yield from graph.find_competing_consumers(topology, name)
         looping = list(graph.find_loops())
@@ -184,14 +186,12 @@ class _Graph:
 
     def find_duplicate_deliveries(self) -> Iterator[Finding]:
         """Reports exchanges whose messages reach a queue or exchange of a region by two routes."""
-        # Those of RabbitMQ's own too, if a link carries them.
+        # Those of RabbitMQ's own and of brokers outside too, if a link carries them.
         carried = {
             step.route.source[1] for step in self._steps if step.route.source[0] == "exchange"
         }
         for region, vhost in self._vhosts.items():
-            for exchange in dict.fromkeys(
-                [*vhost.exchanges, *sorted(carried & BUILT_IN_EXCHANGES.keys())]
-            ):
+            for exchange in dict.fromkeys([*vhost.exchanges, *sorted(carried)]):
                 duplicate = self._find_duplicate_delivery(region, exchange)
                 if duplicate is not None:
                     yield duplicate

@@ -30,6 +30,7 @@ topology:
         audit: { type: fanout }
         billing: { type: fanout }
         prices: { type: topic }
+        exports: { type: fanout }
       queues:
         orders.work: { type: quorum }
         news.read: { type: quorum }
@@ -40,6 +41,7 @@ topology:
         inbox: { type: quorum }
         invoices: { type: quorum }
         parcels: { type: quorum }
+        exported: { type: quorum }
         prices.read: { type: quorum }
       bindings:
         - { exchange: orders, queue: orders.work, routing_key: "#" }
@@ -49,6 +51,10 @@ topology:
         parcels:
           source: { external: partner, vhost: partner, queue: parcels }
           destination: { queue: parcels }
+          reconnect_delay: 1s
+        exports:
+          source: { exchange: exports }
+          destination: { external: partner, queue: exported }
           reconnect_delay: 1s
       upstreams:
         catalogue: { external: partner, vhost: partner, prefetch: 30, queue_type: quorum, reconnect_delay: 1s }

@@ -168,6 +168,20 @@ def test_a_switchover_moves_the_links_and_repeats_no_earlier_message(regions):
     assert sorted(regions.primary.consume("tasks", COUNT)) == incoming
 
 
+def test_the_next_primary_sends_the_backlog_of_a_copy_to_an_external_cluster(regions):
+    """The shovel does not start without its destination."""
+    queue = "warren.tee.external-partner.shovel:exports"
+    bodies = make_bodies("export", COUNT)
+    regions.asia.request("DELETE", "queues", "/", "exported")
+    regions.switch_over()
+    regions.primary.publish("", bodies, "exports")
+    regions.switch_over()
+    wait_for_value(lambda: list_running(regions.standby), [])
+    wait_for_value(lambda: regions.primary.count(queue), COUNT)
+    regions.asia.declare("exported")
+    assert receive(regions.asia, "exported", bodies) == Counter(bodies)
+
+
 def test_a_restored_backlog_does_not_pass_its_queues_time_to_live_on(regions):
     regions.cut_asia()
     regions.primary.publish("a", [b"lasting"], "orders")

@@ -139,6 +139,11 @@ class LinkBase(Model):
         return self._primary_end
 
     @property
+    def required_primary(self) -> str | None:
+        """The region that has to be the primary for the link to carry messages, if any."""
+        return {"from": self.from_, "to": self.to}.get(self._primary_end)
+
+    @property
     def targets(self) -> tuple[str, ...]:
         """The regions that take turns in fetching its messages: `to`, or all that can become primary."""
         return self._primaries if self._primary_end == "to" else (self.to,)
@@ -255,6 +260,10 @@ class LinkBase(Model):
         """Returns its routes from one declared object to another."""
         del vhost
         return ()
+
+    def list_declared_ends(self, vhost: Vhost) -> set[tuple[str, str]]:
+        """Returns the exchanges and queues of its routes that lie in the stack's regions."""
+        return {end for route in self.list_routes(vhost) for end in (route.source, route.target)}
 
     def own_downstream_queues(self, vhost: Vhost) -> Sequence[str]:
         """Returns warren's own queues that it needs in the downstream region; links may share them."""

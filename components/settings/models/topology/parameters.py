@@ -13,6 +13,7 @@ from pydantic import AfterValidator, Field, PrivateAttr
 from warren.components.settings.rabbitmq.arguments import MAX_TTL_MS
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import (
+    Bytes,
     Duration,
     Label,
     ObjectName,
@@ -21,6 +22,8 @@ from warren.components.settings.values import (
     Seconds,
     duration_ms,
 )
+from warren.components.shared.context import shorten_name
+from warren.components.shared.names.external import LINK_PREFIX
 
 UPSTREAM_KEY = "federation-upstream"
 """The key of a policy that names an upstream, and the component of an upstream's parameter."""
@@ -47,11 +50,20 @@ def _require_delay(value: str) -> str:
     return value
 
 
+def _require_time(value: str) -> str:
+    if duration_ms(value) == 0:
+        raise ValueError(f"with '{value}' no message could wait; write for example 7d")
+    return value
+
+
 def _validate_message_ttl(value: str) -> str:
     if duration_ms(value) > MAX_TTL_MS:
         raise ValueError(f"'{value}' is longer than RabbitMQ allows; write 3650d or less")
     return value
 
+
+Lifetime = Annotated[Duration, AfterValidator(_require_time), AfterValidator(_validate_message_ttl)]
+"""How long a link's queue or its messages stay."""
 
 _ReconnectDelay = Annotated[Seconds, AfterValidator(_require_delay)]
 
@@ -69,12 +81,13 @@ class ShovelEnd(Model):
     exchange: ObjectName | None = Field(
         default=None,
         description="An exchange that exists there. As a source it keeps no messages while the shovel is "
-        "down.",
+        "down, unless the shovel leads from the stack to an external cluster.",
     )
     routing_key: RoutingKey | None = Field(
         default=None,
-        description="With an exchange. Source: the binding key, `#` by default. Destination: the routing "
-        "key, that of each message by default.",
+        description="With an exchange. Source: the binding key; by default `#`, and all that the "
+        "exchange routes for a copy to an external cluster. Destination: the routing key, that of each "
+        "message by default.",
     )
     address: ObjectName | None = Field(
         default=None,
@@ -144,6 +157,21 @@ class VhostShovel(_Follower):
         description="With a destination `address`: message annotations to add. RabbitMQ 4.2 and later "
         "ignore them.",
     )
+    shared: bool = Field(
+        default=False,
+        description="Says that applications may also consume the queue that the shovel moves to an external "
+        "cluster. Without it, such a shovel gets a warning.",
+    )
+    message_ttl: Lifetime | None = Field(
+        default="24h",
+        description="For a copy of an exchange to an external cluster: age at which messages expire while "
+        "that cluster is unreachable; null keeps them up to max_backlog.",
+    )
+    max_backlog: Bytes | None = Field(
+        default=None,
+        description="For a copy of an exchange to an external cluster: maximum size of the waiting "
+        "messages. Beyond it the oldest are dropped. By default that of a link between regions.",
+    )
     forward_headers: bool = Field(default=False, description="Adds the header x-shovelled.")
     timestamp_header: bool = Field(
         default=False, description="Adds the header x-shovelled-timestamp."
@@ -156,6 +184,8 @@ class VhostShovel(_Follower):
         description="Regions that run it; `[primary]` follows a failover. By default the primary if its "
         "source is external, otherwise all.",
     )
+
+    _keeps_temporary_queue: bool = PrivateAttr(default=False)
 
     def find_errors(self) -> Iterator[Finding]:
         if (
@@ -172,6 +202,12 @@ class VhostShovel(_Follower):
         for key in AMQP_1_0_SECTIONS:
             if getattr(self, key) and not target.address:
                 yield key, "only for a destination with address; write publish_properties"
+        for key in ("message_ttl", "max_backlog"):
+            if key in self.model_fields_set and getattr(self, key) and not self.has_outbound_queue:
+                yield (
+                    key,
+                    "has no effect unless an exchange is copied to a broker outside; remove it",
+                )
         for name in self.properties:
             if name not in _AMQP_1_0_PROPERTIES:
                 yield (
@@ -183,6 +219,36 @@ class VhostShovel(_Follower):
     def has_external_source(self) -> bool:
         """Whether it takes messages from a cluster outside the stack."""
         return self.source.external is not None
+
+    @property
+    def is_outside_link(self) -> bool:
+        """Whether one end is in the stack, and the other outside."""
+        return self.has_external_source != (self.destination.external is not None)
+
+    @property
+    def far_end(self) -> ShovelEnd:
+        return self.source if self.has_external_source else self.destination
+
+    @property
+    def has_outbound_queue(self) -> bool:
+        """Whether a queue keeps the copied messages while the external cluster is unreachable."""
+        is_copy = self.source.exchange is not None and not self.has_external_source
+        return is_copy and self.is_outside_link and not self._keeps_temporary_queue
+
+    def name_outbound_queue(self, name: str) -> str | None:
+        """Returns that queue, in the form of `ShovelLink.outbound_queue`, which the topology Job knows."""
+        if not self.has_outbound_queue:
+            return None
+        # A queue's name has up to 255 bytes, and a character up to four.
+        short = shorten_name(name.removeprefix(LINK_PREFIX), 40)
+        return f"warren.tee.external-{self.destination.external}.shovel:{short}"
+
+    def keep_temporary_queue(self) -> Self:
+        """Returns a copy without an outbound queue, and so without a backlog that follows the primary."""
+        made = self.model_copy()
+        made._keeps_temporary_queue = True
+        made._follows_primary = self._follows_primary and self.regions is not None
+        return made
 
 
 class VhostUpstream(_Follower):
@@ -214,12 +280,13 @@ class VhostUpstream(_Follower):
     message_ttl: Annotated[Duration, AfterValidator(_validate_message_ttl)] | None = Field(
         default=None,
         description="Age at which messages expire in the queue that the other cluster keeps for a federated "
-        "exchange; never by default.",
+        "exchange; null for never. By default 24h if it is external, otherwise never. A deployed external "
+        "upstream keeps this key, `expires` and `queue_type` as they are.",
     )
     queue_type: Literal["classic", "quorum"] | None = Field(
         default=None,
-        description="Type of the queue that the other cluster keeps for a federated exchange; classic by "
-        "default.",
+        description="Type of the queue that the other cluster keeps for a federated exchange. By default "
+        "quorum if it is external, otherwise classic.",
     )
     reconnect_delay: _ReconnectDelay = Field(
         default="5s", description="Delay before a failed link reconnects."
@@ -235,3 +302,13 @@ class VhostUpstream(_Follower):
     def has_external_source(self) -> bool:
         """Whether it takes messages from a cluster outside the stack."""
         return self.external is not None
+
+    @property
+    def is_outside_link(self) -> bool:
+        return self.has_external_source
+
+    def with_link_defaults(self) -> Self:
+        """Returns an external upstream with the defaults of a federation between regions."""
+        defaults = {"message_ttl": "24h", "queue_type": "quorum"} if self.is_outside_link else {}
+        unset = {key: value for key, value in defaults.items() if key not in self.model_fields_set}
+        return self.model_copy(update=unset)

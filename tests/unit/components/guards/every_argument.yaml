@@ -149,6 +149,7 @@ FederationLink:
     mq.CLASS("link", ARGUMENTS)
   arguments: source=east, target=west, vhost=shop, exchanges="^orders$"
   rows:
+    - expires="8d" after source=mq.ExternalBroker("hosted", url="amqps://u:p@a.test"), expires="7d" -> warned, keeps expires
     - &both
       - source=asia -> Job link-west
       - target=asia -> Job link-asia
@@ -187,6 +188,7 @@ ExternalBroker:
   rows:
     - uri="amqps://b.test" -> Job link-east
     - user="other" -> Job link-east
+    - url="amqps://u:p@b.test/v", uri=None, user=None, password=None -> Job link-east
     - password="second one" -> Job link-east
     - vhost="other" -> Job link-east
     - ca=CA -> Job link-east

@@ -86,6 +86,7 @@ stacks:
           shovels:
             take: { source: { external: old, queue: work }, destination: { exchange: orders } }
             give: { source: { queue: dead }, destination: { external: old, address: /queues/a } }
+            copy: { source: { exchange: orders }, destination: { external: old, queue: copies } }
           upstreams: { far: { external: old } }
 
   monitored:

@@ -44,6 +44,7 @@ def policy(pattern, key="federation-upstream", value="u"):
 @pytest.fixture(scope="module")
 def recording():
     shovels = {"fetch": shovel(THEIRS, {"exchange": "orders"}), "send": shovel(OUT, THEIRS)}
+    shovels["copy"] = shovel({"exchange": "orders"}, {**THEIRS, "queue": "copies"})
     settings = parse(stack(shovels=shovels, **policy("^out$")), "dev")
 
     def program():

@@ -256,7 +256,7 @@ def test_a_closed_region_is_not_expected_to_run_the_primarys_links():
     scope = build_region_scope("west", CONTEXT, settings, list_watched_links(CONTEXT, settings))
     roles = {("shovel", "east"): 1, ("shovel", "asia"): 2}
     assert scope.count_expected_links(is_open=False) == roles
-    links = {("shovel", "asia"): 3, ("federation", "asia"): 1, ("shovel", "west"): 1}
+    links = {("shovel", "asia"): 3, ("federation", "asia"): 1, ("shovel", "external:partner"): 1}
     assert scope.count_expected_links() == roles | links
 
 

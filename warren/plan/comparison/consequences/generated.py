@@ -23,7 +23,7 @@ def _describe_password_change(change: ResourceChange) -> Iterator[Consequence]:
             "is refused.",
             is_dangerous=True,
         )
-    elif change.is_deleted:
+    elif change.is_deleted and not change.name.endswith("-digest-salt"):
         now = "it is replaced" if change.kind == "replaced" else "its user is removed"
         yield Consequence(f"Clients with this password are refused: {now}.", is_dangerous=True)
 
