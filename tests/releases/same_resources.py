@@ -100,8 +100,10 @@ def run_stack(file, *, preview):
         if file.parent.name != "own-program":
             return build()
         sys.path.insert(0, str(file.parent))
-        sys.modules.pop("worker", None)
-        return runpy.run_path(str(file.with_name("__main__.py")))
+        try:
+            return runpy.run_path(str(file.with_name("__main__.py")))
+        finally:
+            sys.modules.pop("worker", None)
 
     while True:
         try:
