@@ -42,7 +42,7 @@ class Dns(DnsBase):
         ArgumentError: the arguments are wrong; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AwsNaming)
+    _ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AwsNaming)
     _CLOUD: ClassVar[str] = "aws"
     _PACKAGE: ClassVar[str] = PACKAGE
 

@@ -43,7 +43,7 @@ class Dns(DnsBase):
         ArgumentError: the arguments are wrong; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AzureNaming)
+    _ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AzureNaming)
     _CLOUD: ClassVar[str] = "azure"
     _PACKAGE: ClassVar[str] = PACKAGE
 

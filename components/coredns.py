@@ -31,7 +31,7 @@ class Dns(DnsBase):
         ArgumentError: the arguments are wrong; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(CorednsNaming)
+    _ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(CorednsNaming)
     _CLOUD: ClassVar[str] = "coredns"
 
     def __init__(

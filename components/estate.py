@@ -75,7 +75,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         RefusedError: the update would destroy something that `accept_loss` does not name.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = EstateArguments
+    _ARGUMENTS: ClassVar[type[Model]] = EstateArguments
 
     regions: Mapping[str, RabbitMQCluster]
     authority: CertificateAuthority

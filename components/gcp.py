@@ -42,7 +42,7 @@ class Dns(DnsBase):
         ArgumentError: the arguments are wrong; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(GcpNaming)
+    _ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(GcpNaming)
     _CLOUD: ClassVar[str] = "gcp"
     _PACKAGE: ClassVar[str] = PACKAGE
 

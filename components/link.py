@@ -10,6 +10,7 @@ import pulumi
 
 from warren.components.external_broker import ExternalBroker
 from warren.components.failover.failover import Failover
+from warren.components.failover.group import FailoverGroup
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.link_ends.clusters import (
@@ -19,14 +20,17 @@ from warren.components.link_ends.clusters import (
     find_roles,
     list_clusters,
     restore_primary,
+    unwrap_argument,
     validate_ends,
     validate_roles,
 )
 from warren.components.link_ends.external import ExternalLink
 from warren.components.link_ends.external_arguments import list_broker_warnings, parse_external_link
 from warren.components.link_ends.vhost_links import get_vhost_links
+from warren.components.links.external_login import ExternalLogin
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
+from warren.components.regions.region import RegionResources
 from warren.components.roles.agent import build_agent_configuration
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.models.arguments import FederationLinkArguments, ShovelLinkArguments
@@ -36,6 +40,7 @@ from warren.components.settings.models.links.base import PRIMARY, enumerate_link
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.validation.model import Loc, Model
 from warren.components.shared.inputs import as_input
+from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.sdk_internals import list_children
 from warren.components.state.claims import get_claims, get_declarations
 from warren.components.state.identity import Identity, claim_identity
@@ -43,6 +48,7 @@ from warren.components.state.resources import OWNED_DEFINITIONS
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.owner_revision import build_link_revision
 from warren.components.types import FederationLinkKeywords, ShovelLinkKeywords
+from warren.components.vhosts.definitions import VhostDefinitions
 from warren.components.virtual_host import VirtualHost
 
 _CERTIFICATE = ("warren:certificates:Certificate", "-key")
@@ -58,33 +64,33 @@ _KEY_NAMES = {
 class Link(pulumi.ComponentResource):
     """The base of a link. The target runs the link, and connects to the source."""
 
-    ARGUMENTS: ClassVar[type[Model]]
+    _ARGUMENTS: ClassVar[type[Model]]
 
     user: pulumi.Output[str]
 
     def _create(
         self,
         name: str,
-        ends: tuple[End | ExternalBroker, End | ExternalBroker, VirtualHost],
+        ends: tuple[object, object, VirtualHost],
         arguments: Mapping[str, Any],
         opts: pulumi.ResourceOptions | None,
     ) -> None:
-        source, target, vhost = ends
+        source, target, vhost = map(unwrap_argument, ends)
         parser = self._describe_arguments(name, vhost)
         parser.refuse(validate_ends(source, target, vhost))
-        self._vhost = vhost
-        if isinstance(source, ExternalBroker) or isinstance(target, ExternalBroker):
+        self._vhost: VhostDefinitions = vhost
+        if isinstance(source, ExternalLogin) or isinstance(target, ExternalLogin):
             self._create_external(parser, source, target, arguments, opts)
         else:
-            self._source = source
-            self._target = target
+            self._source: End = source
+            self._target: End = target
             self._create_between_clusters(parser, arguments, opts)
 
     def _describe_arguments(self, name: str, vhost: object) -> StackArguments:
-        root: Loc = ("links", len(vhost.links) if isinstance(vhost, VirtualHost) else 0)
+        root: Loc = ("links", len(vhost.links) if isinstance(vhost, VhostDefinitions) else 0)
         places = self._locate_arguments(root)
         return StackArguments(
-            type(self).__name__, name, self.ARGUMENTS, places, root=root, names=_KEY_NAMES
+            type(self).__name__, name, self._ARGUMENTS, places, root=root, names=_KEY_NAMES
         )
 
     def _create_between_clusters(
@@ -112,8 +118,8 @@ class Link(pulumi.ComponentResource):
         self._register_component(identity, inputs, opts)
         vhost.links[identity.name] = declared
         vhost.roles = roles or vhost.roles
-        self.watched = [pair.watched for pair in pairs]
-        get_declarations().links += zip(self.watched, links, strict=True)
+        self._watched = [pair.watched for pair in pairs]
+        get_declarations().links += zip(self._watched, links, strict=True)
         self._create_pairs(identity.name, declared.kind, pairs, admissions)
         self._warn_of_fixed_source()
         self._finish_component(identity, clusters, pairs[0].user)
@@ -138,13 +144,13 @@ class Link(pulumi.ComponentResource):
     def _create_external(
         self,
         parser: StackArguments,
-        source: End | ExternalBroker,
-        target: End | ExternalBroker,
+        source: End | ExternalLogin,
+        target: End | ExternalLogin,
         arguments: Mapping[str, Any],
         opts: pulumi.ResourceOptions | None,
     ) -> None:
-        is_inbound = isinstance(source, ExternalBroker)
-        broker = cast("ExternalBroker", source if is_inbound else target)
+        is_inbound = isinstance(source, ExternalLogin)
+        broker = cast("ExternalLogin", source if is_inbound else target)
         clusters = list_clusters(cast("End", target if is_inbound else source))
         first_child = (OWNED_DEFINITIONS, f"-{clusters[0].region}")
         identity = claim_identity(self._token, parser.name, opts, first_child)
@@ -155,7 +161,7 @@ class Link(pulumi.ComponentResource):
 
         inputs = {"from" if is_inbound else "to": broker.name, **arguments}
         self._register_component(identity, inputs, opts)
-        self.watched = external.create(links, self)
+        self._watched = external.create(links, self)
         for text in list_broker_warnings(external, settings):
             pulumi.log.warn(text, self)
         self._finish_component(identity, clusters, as_input(broker.settings.user or ""))
@@ -172,7 +178,7 @@ class Link(pulumi.ComponentResource):
         super().__init__(self._token, identity.given_name, inputs, identity.extend_options(guarded))
 
     def _finish_component(
-        self, identity: Identity, clusters: Sequence[RabbitMQCluster], user: pulumi.Input[str]
+        self, identity: Identity, clusters: Sequence[RegionResources], user: pulumi.Input[str]
     ) -> None:
         get_claims().additions += list_children(self)
         for cluster in clusters:
@@ -183,7 +189,9 @@ class Link(pulumi.ComponentResource):
     def _locate_arguments(self, root: Loc) -> dict[str, Loc]:
         """Returns the path in a stack file of each argument."""
         return {
-            key: (*root, key) for key in self.ARGUMENTS.model_fields if key not in _ONLY_IN_PROGRAMS
+            key: (*root, key)
+            for key in self._ARGUMENTS.model_fields
+            if key not in _ONLY_IN_PROGRAMS
         }
 
     def _describe_kind(self, name: str) -> dict[str, Any]:
@@ -199,11 +207,11 @@ class Link(pulumi.ComponentResource):
             parser.refuse([("expires", text)])
         vhost = self._vhost
         number = len(vhost.links)
-        source = PRIMARY if isinstance(self._source, Failover) else self._source.region
-        target = PRIMARY if isinstance(self._target, Failover) else self._target.region
+        source = PRIMARY if isinstance(self._source, FailoverGroup) else self._source.region
+        target = PRIMARY if isinstance(self._target, FailoverGroup) else self._target.region
         own = {**self._describe_kind(name), "from": source, "to": target, "vhost": vhost.vhost}
         regions = {
-            key: describe_region(key, vhost.clusters.get(key))
+            key: describe_region(key, vhost.regions.get(key))
             for key in (*vhost.clusters, *(roles.candidates if roles else ()))
         }
         others = {
@@ -227,13 +235,13 @@ class Link(pulumi.ComponentResource):
         """Gives the primary the revision of a link from a lost member, which hears it there later."""
         source = self._source
         if (
-            isinstance(source, Failover)
+            isinstance(source, FailoverGroup)
             or source.region not in source.context.lost
             or source.region not in revision["regions"]
         ):
             return
-        primary = self._vhost.clusters.get(source.settings.dr.primary)
-        if isinstance(primary, RabbitMQCluster) and primary.region not in revision["regions"]:
+        primary = self._vhost.regions.get(source.settings.dr.primary)
+        if primary and primary.region not in revision["regions"]:
             args = OwnedDefinitionsArgs(
                 owner=OwnerName("notice", [revision["group"]]),
                 cluster=primary.as_reference,
@@ -246,7 +254,7 @@ class Link(pulumi.ComponentResource):
 
     def _warn_of_fixed_source(self) -> None:
         source = self._source
-        if isinstance(source, Failover) or source.settings.dr.shape != "active-passive":
+        if isinstance(source, FailoverGroup) or source.settings.dr.shape != "active-passive":
             return
         if source.region in source.facts.candidates:
             pulumi.log.warn(
@@ -254,6 +262,11 @@ class Link(pulumi.ComponentResource):
                 "primary. To follow a failover, pass the Failover as the source",
                 self,
             )
+
+
+def get_watched_links(link: Link) -> Sequence[WatchedLink]:
+    """Returns what monitoring needs to know of a link, for each cluster or pair of clusters that has it."""
+    return link._watched  # pyright: ignore[reportPrivateUsage]
 
 
 class FederationLink(Link):
@@ -269,7 +282,7 @@ class FederationLink(Link):
         ArgumentError: the arguments are wrong, or the vhost's links would loop; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = FederationLinkArguments
+    _ARGUMENTS: ClassVar[type[Model]] = FederationLinkArguments
 
     def __init__(
         self,
@@ -312,7 +325,7 @@ class ShovelLink(Link):
         ArgumentError: the arguments are wrong, or the vhost's links would loop; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = ShovelLinkArguments
+    _ARGUMENTS: ClassVar[type[Model]] = ShovelLinkArguments
 
     def __init__(
         self,

@@ -10,7 +10,7 @@ import pulumi
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.guards.sample_values import check_sample_values
-from warren.components.link import Link
+from warren.components.link import Link, get_watched_links
 from warren.components.prometheus import configuration as prometheus
 from warren.components.prometheus.build import build_monitoring
 from warren.components.prometheus.contract import build_monitoring_args
@@ -51,7 +51,7 @@ class Monitoring(pulumi.ComponentResource):
         ArgumentError: the arguments are wrong; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = MonitoringArguments
+    _ARGUMENTS: ClassVar[type[Model]] = MonitoringArguments
 
     prometheus: pulumi.Output[str]
     alertmanager: pulumi.Output[str]
@@ -141,7 +141,7 @@ def _select_vhosts(region: RegionResources, vhosts: Sequence[VirtualHost] | None
 def _select_links(region: RegionResources, links: Sequence[Link] | None) -> list[WatchedLink]:
     added = region.additions.links
     if links is not None:
-        added = [watched for link in links for watched in link.watched]
+        added = [watched for link in links for watched in get_watched_links(link)]
     return sorted([*region.stack.watched_links, *added], key=lambda link: link.name)
 
 

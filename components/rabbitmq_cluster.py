@@ -52,7 +52,7 @@ class RabbitMQCluster(RegionComponent):
         RefusedError: the update would destroy something that `accept_loss` does not name.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = ClusterArguments
+    _ARGUMENTS: ClassVar[type[Model]] = ClusterArguments
 
     host: pulumi.Output[str]
     port: pulumi.Output[int]

@@ -39,7 +39,7 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
         ArgumentError: the arguments are wrong; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = VirtualHostArguments
+    _ARGUMENTS: ClassVar[type[Model]] = VirtualHostArguments
 
     name: pulumi.Output[str]
     user_credentials: pulumi.Output[Mapping[str, Mapping[str, Mapping[str, str]]]]

@@ -67,7 +67,7 @@ class DnsBase(pulumi.ComponentResource):
         name_servers: the name servers to delegate the domain to; empty for an existing zone.
     """
 
-    ARGUMENTS: ClassVar[type[Model]]
+    _ARGUMENTS: ClassVar[type[Model]]
     _CLOUD: ClassVar[str]
     _PACKAGE: ClassVar[str] = "kubernetes"
 
@@ -130,9 +130,9 @@ class DnsBase(pulumi.ComponentResource):
             "dr": targets.failover.dr if targets.failover else {"primary": first, "standby": rest},
             "naming": {"cloud": self._CLOUD},
         }
-        places: dict[str, Loc] = {key: ("naming", key) for key in self.ARGUMENTS.model_fields}
+        places: dict[str, Loc] = {key: ("naming", key) for key in self._ARGUMENTS.model_fields}
         return StackArguments(
-            component, name, self.ARGUMENTS, places, others, ("naming",), names={"naming.": ""}
+            component, name, self._ARGUMENTS, places, others, ("naming",), names={"naming.": ""}
         )
 
     def _admit_checks(self, checkers: Sequence[str], targets: Targets) -> None:

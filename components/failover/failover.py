@@ -7,7 +7,7 @@ from typing import Any, ClassVar, Self, Unpack, cast
 
 import pulumi
 
-from warren.components.failover.group import SHAPE, FailoverGroup, describe_stand_in
+from warren.components.failover.group import SHAPE, FailoverGroup
 from warren.components.settings.keywords.validation import (
     refuse_arguments,
 )
@@ -15,8 +15,6 @@ from warren.components.settings.models.arguments import FailoverArguments
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.shared.internals import HasInternals
 from warren.components.types import FailoverKeywords
-
-__all__ = ["Failover", "describe_stand_in"]
 
 
 class Failover(HasInternals[FailoverGroup]):
@@ -39,7 +37,7 @@ class Failover(HasInternals[FailoverGroup]):
         ArgumentError: the arguments are wrong, or the program ends without a member that is not in `peers`.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = FailoverArguments
+    _ARGUMENTS: ClassVar[type[Model]] = FailoverArguments
 
     def __init__(self, **arguments: Unpack[FailoverKeywords]) -> None:
         """Validates the roles."""

@@ -98,7 +98,8 @@ def _guard(
     accepted: Collection[str] = (),
     live_role: tuple[int, str] | None = None,
 ) -> Generator[pulumi.ResourceOptions]:
-    state, claims = read_state_once(), get_claims()
+    state = read_state_once()
+    claims = get_claims()
 
     def end_program() -> None:
         get_identities().mark_checked()

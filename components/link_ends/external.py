@@ -9,8 +9,8 @@ from typing import Any, cast
 
 import pulumi
 
-from warren.components.external_broker import ExternalBroker
 from warren.components.links import federation
+from warren.components.links.external_login import ExternalLogin
 from warren.components.links.external_parameters import ExternalParameters
 from warren.components.links.following import LINKED_PARAMETER
 from warren.components.links.objects import FEDERATION_POLICY_PREFIX, define_federation_policy
@@ -25,8 +25,8 @@ from warren.components.rabbitmq.broker.names import (
     external_client_file,
 )
 from warren.components.rabbitmq.broker.network_policy import allow_to_external
-from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_access import add_link_files, allow_link_egress
+from warren.components.regions.region import RegionResources
 from warren.components.roles.agent import build_agent_configuration
 from warren.components.settings.models.external import External
 from warren.components.settings.models.links.outside import (
@@ -42,7 +42,7 @@ from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.names.link_templates import name_template_component
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.owner_revision import build_link_revision
-from warren.components.virtual_host import VirtualHost
+from warren.components.vhosts.definitions import VhostDefinitions
 
 _Document = dict[str, list[Definition]]
 
@@ -59,9 +59,9 @@ class ExternalLink:
 
     name: str
     kind: str
-    broker: ExternalBroker
-    clusters: Sequence[RabbitMQCluster]
-    vhost: VirtualHost
+    broker: ExternalLogin
+    clusters: Sequence[RegionResources]
+    vhost: VhostDefinitions
     is_inbound: bool
 
     @property
@@ -105,7 +105,7 @@ class ExternalLink:
     def _create_access(
         self,
         name: str,
-        cluster: RabbitMQCluster,
+        cluster: RegionResources,
         settings: pulumi.Input[External],
         parent: pulumi.Resource,
     ) -> list[pulumi.Resource]:
@@ -128,7 +128,7 @@ class ExternalLink:
         password: str | None,
         remote_vhost: str | None,
     ) -> dict[str, Any]:
-        def describe_login(cluster: RabbitMQCluster, secret: str) -> ExternalParameters:
+        def describe_login(cluster: RegionResources, secret: str) -> ExternalParameters:
             return ExternalParameters(
                 {self.key: settings},
                 {self.key: secret},
@@ -168,7 +168,7 @@ class ExternalLink:
             parameter["component"] = name_template_component(parameter["component"])
         return document
 
-    def _list_awaited(self, cluster: RabbitMQCluster, link: OutsideLink) -> list[dict[str, Any]]:
+    def _list_awaited(self, cluster: RegionResources, link: OutsideLink) -> list[dict[str, Any]]:
         """A failover waits for no external broker, which the same outage may have hit."""
         if cluster.context.lost:
             return []

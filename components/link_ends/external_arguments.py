@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from warren.components.failover.failover import describe_stand_in
+from warren.components.failover.group import describe_stand_in
 from warren.components.link_ends.external import ExternalLink
 from warren.components.regions.vhost_document import describe_region
 from warren.components.settings import Settings

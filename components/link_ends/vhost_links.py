@@ -12,13 +12,13 @@ from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.outside import OutsideLink
 from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.sdk_internals import get_run_values
-from warren.components.virtual_host import VirtualHost
+from warren.components.vhosts.definitions import VhostDefinitions
 
 
 class VhostLinks:
     """The link objects of one vhost so far. Each method raises an `ArgumentError` for a new link's fault."""
 
-    def __init__(self, vhost: VirtualHost) -> None:
+    def __init__(self, vhost: VhostDefinitions) -> None:
         self._vhost = vhost
         self._outside = OutsideLinks()
         self._settings: Settings | None = None
@@ -66,7 +66,7 @@ class VhostLinks:
         parser.refuse(((), text) for text in faults)
 
 
-def get_vhost_links(vhost: VirtualHost) -> VhostLinks:
+def get_vhost_links(vhost: VhostDefinitions) -> VhostLinks:
     """Returns what the running program has linked in a vhost."""
-    by_vhost: dict[VirtualHost, VhostLinks] = get_run_values().setdefault("vhost_links", {})
+    by_vhost: dict[VhostDefinitions, VhostLinks] = get_run_values().setdefault("vhost_links", {})
     return by_vhost.setdefault(vhost, VhostLinks(vhost))

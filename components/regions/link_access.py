@@ -8,7 +8,7 @@ import pulumi
 from pulumi_kubernetes import core, meta
 
 from warren.components.rabbitmq.broker.names import BROKER
-from warren.components.regions.region import RegionComponent
+from warren.components.regions.region import RegionResources
 from warren.components.shared.kubernetes import (
     NetworkPolicyArgs,
     create_network_policy,
@@ -22,7 +22,7 @@ from warren.components.topology.owned import OwnerName, build_patch_metadata
 def add_link_files(
     name: str,
     owner: OwnerName,
-    cluster: RegionComponent,
+    cluster: RegionResources,
     files: Mapping[str, pulumi.Input[str]],
     parent: pulumi.Resource,
 ) -> pulumi.Resource:
@@ -35,7 +35,7 @@ def add_link_files(
         ),
         data=encode_secret_data(files),
         opts=cluster.as_reference.build_options(parent).merge(
-            pulumi.ResourceOptions(deleted_with=cluster)
+            pulumi.ResourceOptions(deleted_with=cluster.component)
         ),
     )
 
@@ -43,7 +43,7 @@ def add_link_files(
 def allow_link_egress(
     name: str,
     owner: OwnerName,
-    cluster: RegionComponent,
+    cluster: RegionResources,
     rule: pulumi.Input[Egress],
     parent: pulumi.Resource,
 ) -> list[pulumi.Resource]:

@@ -17,7 +17,7 @@ from warren.components.links.stack import build_link_outputs
 from warren.components.rabbitmq.broker.configuration import link_file_path
 from warren.components.rabbitmq.certificates import Certificate, CertificateArgs
 from warren.components.regions.link_access import add_link_files, allow_link_egress
-from warren.components.regions.region import RegionComponent
+from warren.components.regions.region import RegionResources
 from warren.components.roles.agent import build_agent_configuration
 from warren.components.settings.models.links import LinkBase, ShovelLink
 from warren.components.settings.models.links.base import PARKING_QUEUE
@@ -62,7 +62,7 @@ class LinkPair:
     def __init__(
         self,
         link: LinkBase,
-        clusters: Mapping[str, RegionComponent],
+        clusters: Mapping[str, RegionResources],
         topology: Topology,
         generation: int,
     ) -> None:
@@ -176,7 +176,7 @@ class LinkPair:
     def _add_definitions(
         self,
         name: str,
-        cluster: RegionComponent,
+        cluster: RegionResources,
         admitted: pulumi.Output[object],
         parent: pulumi.Resource,
         after: Sequence[pulumi.Resource],

@@ -191,9 +191,11 @@ def read_state() -> DeployedState | None:
         return _ask_engine(stack)
     try:
         # First, since the engine saves the state, and drops pending operations, once the SDK's loop runs.
-        deployment, failure = export_deployment(stack, _UNFINISHED_SECONDS, with_secrets=False), ""
+        deployment = export_deployment(stack, _UNFINISHED_SECONDS, with_secrets=False)
+        failure = ""
     except ExportError as error:
-        deployment, failure = {}, str(error) or "it gave no reason"
+        deployment = {}
+        failure = str(error) or "it gave no reason"
     state = _ask_engine(stack) or export_state(stack)
     if failure:
         return replace(state, unfinished=guess_unfinished(state.outputs, failure))

@@ -1,4 +1,4 @@
-"""Describes each public component from its signature, docstrings and `ARGUMENTS`."""
+"""Describes each public component from its signature, docstrings and `_ARGUMENTS`."""
 
 from __future__ import annotations
 
@@ -52,14 +52,14 @@ def describe_components() -> tuple[list[Component], Json]:
     """Returns the components, and the JSON schemas of the models that their settings refer to, by name."""
     names = (*CLASSES[:2], *VALUES, *CLASSES[2:])
     classes = {name: import_component(name) for name in names}
-    _, schema = models_json_schema([(one.ARGUMENTS, "validation") for one in classes.values()])
+    _, schema = models_json_schema([(one._ARGUMENTS, "validation") for one in classes.values()])
     models = cast("Json", schema["$defs"])
     components = [
         Component(
             name,
             read_text(one),
             dict(_list_objects(one)),
-            models.pop(one.ARGUMENTS.__name__),
+            models.pop(one._ARGUMENTS.__name__),
             dict(_list_outputs(one)),
         )
         for name, one in classes.items()

@@ -100,7 +100,7 @@ class Cluster(ManagedCluster):
         ArgumentError: the name or an argument is wrong.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = AwsClusterArguments
+    _ARGUMENTS: ClassVar[type[Model]] = AwsClusterArguments
     _CLASS_NAME = "aws.Cluster"
     _NETWORK_ARGUMENTS: ClassVar[Mapping[str, str]] = {
         "vpc": "vpc_id",
@@ -160,16 +160,21 @@ class Cluster(ManagedCluster):
 
     def _offer_resources(self, parsed: AwsClusterArguments) -> None:
         """Publishes what a caller needs to peer the network, or to grant a role."""
-        network, self.eks_cluster = self._network, self._cluster.cluster
+        network = self._network
+        self.eks_cluster = self._cluster.cluster
         if isinstance(network, AwsNetwork):
-            vpc, cidr = network.vpc.id, network.vpc.cidr_block
+            vpc = network.vpc.id
+            cidr = network.vpc.cidr_block
             private, public, tables = (
                 [resource.id for resource in resources]
                 for resources in (network.private, network.public, network.route_tables)
             )
         else:
-            vpc, cidr, private = as_input(parsed.vpc_id), network.cidr, network.subnets
-            public, tables = as_input_list(parsed.public_subnet_ids or ()), []
+            vpc = as_input(parsed.vpc_id)
+            cidr = network.cidr
+            private = network.subnets
+            public = as_input_list(parsed.public_subnet_ids or ())
+            tables = []
         self._register_attributes(
             vpc_id=vpc,
             vpc_cidr=cidr,
@@ -189,7 +194,8 @@ class Cluster(ManagedCluster):
         """Returns the settings with `api`; by default a private endpoint that the existing VPC reaches."""
         if parsed.api:
             return parsed
-        vpc, region = as_input(parsed.vpc_id), as_input(parsed.region)
+        vpc = as_input(parsed.vpc_id)
+        region = as_input(parsed.region)
         opts = pulumi.InvokeOutputOptions(parent=self)
         found = self._ask(
             "api", lambda: ec2.get_vpc_output(id=vpc, region=region, opts=opts).cidr_block
@@ -216,12 +222,16 @@ class Cluster(ManagedCluster):
         Args:
             given: the caller's provider, as which the kubeconfig signs in.
         """
-        name, inside = self.pulumi_resource_name, self._inside
-        account, region = as_input(settings.account), as_input(settings.region)
+        name = self.pulumi_resource_name
+        inside = self._inside
+        account = as_input(settings.account)
+        region = as_input(settings.region)
         boundary = as_input(settings.permissions_boundary)
         own_tags = context.tags(name)
-        self._tags = tags = {**as_input_map(settings.tags), **own_tags}
-        self.cluster_name = cluster_name = context.physical_name(name, CLUSTER_NAME_LIMIT)
+        tags = {**as_input_map(settings.tags), **own_tags}
+        self._tags = tags
+        cluster_name = context.physical_name(name, CLUSTER_NAME_LIMIT)
+        self.cluster_name = cluster_name
         partition = apply_inputs(partition_of, region)
         cluster_arn = format_input(
             "arn:{}:eks:{}:{}:cluster/{}", partition, region, account, cluster_name
@@ -251,7 +261,9 @@ class Cluster(ManagedCluster):
                 ),
                 inside,
             )
-            subnets, egress, routes = network.subnets, list(existing.egress), []
+            subnets = network.subnets
+            egress = list(existing.egress)
+            routes = []
         else:
             network = AwsNetwork(
                 name,
@@ -269,7 +281,8 @@ class Cluster(ManagedCluster):
                 inside,
             )
             subnets = [subnet.id for subnet in network.private]
-            egress, routes = list(network.egress), network.ready
+            egress = list(network.egress)
+            routes = network.ready
         identity = AwsIdentity(
             name,
             AwsIdentityArgs(
@@ -338,8 +351,10 @@ class Cluster(ManagedCluster):
             ),
             inside,
         )
-        self._network, self._node_role = network, identity.nodes
-        self._cluster, self.volume_key = cluster, keys.volumes.arn
+        self._network = network
+        self._node_role = identity.nodes
+        self._cluster = cluster
+        self.volume_key = keys.volumes.arn
         self._parts = EksParts(cluster.cluster, cluster_arn, self.volume_key)
         readers = Readers(
             "Group",

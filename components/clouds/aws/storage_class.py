@@ -67,7 +67,7 @@ class StorageClass(StorageClassComponent):
         ArgumentError: the name or an argument is wrong.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = AwsStorageClassArguments
+    _ARGUMENTS: ClassVar[type[Model]] = AwsStorageClassArguments
 
     name: pulumi.Output[str]
 

@@ -103,7 +103,7 @@ class Cluster(ManagedCluster):
         ArgumentError: the name or an argument is wrong.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = AzureClusterArguments
+    _ARGUMENTS: ClassVar[type[Model]] = AzureClusterArguments
     _CLASS_NAME = "azure.Cluster"
     _NETWORK_ARGUMENTS: ClassVar[Mapping[str, str]] = {
         "virtual_network": "subnet_ids",
@@ -155,7 +155,8 @@ class Cluster(ManagedCluster):
         self.egress = join_ranges(egress)
         self.pods = join_ranges([settings.network.services, settings.network.pods])
         self.load_balancer_annotations = service_annotations(self._tags, None)
-        self.aks_cluster = cluster = self._cluster.cluster
+        cluster = self._cluster.cluster
+        self.aks_cluster = cluster
         self._offer_hosting(settings, _describe_network(parsed), given, self._parts, egress)
         self._register_attributes(
             resource_group=self.resource_group,
@@ -188,12 +189,16 @@ class Cluster(ManagedCluster):
         Args:
             given: the caller's provider, as which the kubeconfig signs in unless the settings have `login`.
         """
-        name, inside = self.pulumi_resource_name, self._inside
-        subscription, tenant = as_input(settings.subscription), as_input(settings.tenant)
+        name = self.pulumi_resource_name
+        inside = self._inside
+        subscription = as_input(settings.subscription)
+        tenant = as_input(settings.tenant)
         location = as_input(settings.location)
         own_tags = context.tags(name)
-        self._tags = tags = {**as_input_map(settings.tags), **own_tags}
-        self.cluster_name = cluster_name = context.physical_name(name, CLUSTER_NAME_LIMIT)
+        tags = {**as_input_map(settings.tags), **own_tags}
+        self._tags = tags
+        cluster_name = context.physical_name(name, CLUSTER_NAME_LIMIT)
+        self.cluster_name = cluster_name
         owner = (subscription, context.project, context.stack, name)
         group = resources.ResourceGroup(
             name,
@@ -248,7 +253,8 @@ class Cluster(ManagedCluster):
                 ),
                 inside,
             )
-            subnets, egress = network.subnets, list(existing.egress)
+            subnets = network.subnets
+            egress = list(existing.egress)
         else:
             watcher = settings.network.network_watcher or format_input(
                 "NetworkWatcher_{}", location
@@ -272,7 +278,8 @@ class Cluster(ManagedCluster):
                 ),
                 inside,
             )
-            subnets, egress = [subnet.id for subnet in network.subnets], list(network.egress)
+            subnets = [subnet.id for subnet in network.subnets]
+            egress = list(network.egress)
         addresses = self._reserve_addresses(identity)
         # The disk driver uses the control plane's identity, which by default has roles only in the nodes'
         # group.
@@ -340,9 +347,12 @@ class Cluster(ManagedCluster):
             ),
             inside,
         )
-        self._network, self._subnets = network, subnets
+        self._network = network
+        self._subnets = subnets
         self._parts = AksParts(cluster.cluster, identity, group.name, keys.disks.id)
-        self._cluster, self.volume_key, self.resource_group = cluster, keys.disks.id, group.name
+        self._cluster = cluster
+        self.volume_key = keys.disks.id
+        self.resource_group = group.name
         self._connect_cluster(
             context,
             cluster.kubeconfig,

@@ -83,7 +83,7 @@ class StorageClass(StorageClassComponent):
         ArgumentError: the name or an argument is wrong.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = AzureStorageClassArguments
+    _ARGUMENTS: ClassVar[type[Model]] = AzureStorageClassArguments
 
     name: pulumi.Output[str]
 

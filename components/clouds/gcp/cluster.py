@@ -102,7 +102,7 @@ class Cluster(ManagedCluster):
         ArgumentError: the name or an argument is wrong.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = GcpClusterArguments
+    _ARGUMENTS: ClassVar[type[Model]] = GcpClusterArguments
     _CLASS_NAME = "gcp.Cluster"
     _NETWORK_ARGUMENTS: ClassVar[Mapping[str, str]] = {"vpc": "vpc_id"}
 
@@ -144,9 +144,11 @@ class Cluster(ManagedCluster):
             _describe_network(parsed),
             given,
         )
-        self.egress, self.pods = join_ranges(egress), join_ranges([pods])
+        self.egress = join_ranges(egress)
+        self.pods = join_ranges([pods])
         self.load_balancer_annotations = service_annotations(None)
-        self.gke_cluster = cluster = self._cluster.cluster
+        cluster = self._cluster.cluster
+        self.gke_cluster = cluster
         self._offer_hosting(settings, _describe_network(parsed), given, self._parts, egress, [pods])
         self._register_attributes(
             vpc_id=self._attachment.network,
@@ -173,15 +175,16 @@ class Cluster(ManagedCluster):
         Args:
             given: the caller's provider, as which the kubeconfig signs in.
         """
-        name, inside = self.pulumi_resource_name, self._inside
-        project, region, zones = (
-            as_input(settings.project),
-            as_input(settings.region),
-            _list_zones(settings),
-        )
+        name = self.pulumi_resource_name
+        inside = self._inside
+        project = as_input(settings.project)
+        region = as_input(settings.region)
+        zones = _list_zones(settings)
         own_labels = context.tags(name)
-        self._tags = labels = {**as_input_map(settings.tags), **own_labels}
-        self.cluster_name = cluster_name = context.physical_name(name, CLUSTER_NAME_LIMIT)
+        labels = {**as_input_map(settings.tags), **own_labels}
+        self._tags = labels
+        cluster_name = context.physical_name(name, CLUSTER_NAME_LIMIT)
+        self.cluster_name = cluster_name
         keys = GcpKeys(
             name,
             GcpKeysArgs(
@@ -213,7 +216,7 @@ class Cluster(ManagedCluster):
             )
             egress = list(existing.egress)
         else:
-            network = created = GcpNetwork(
+            network = GcpNetwork(
                 name,
                 GcpNetworkArgs(
                     region=region,
@@ -223,6 +226,7 @@ class Cluster(ManagedCluster):
                 ),
                 inside,
             )
+            created = network
             egress = list(created.egress)
         GcpLogs(
             name,
@@ -286,8 +290,10 @@ class Cluster(ManagedCluster):
             ),
             inside,
         )
-        self._attachment, self._node_account = network.attachment, identity.nodes.email
-        self._cluster, self.volume_key = cluster, keys.volumes.id
+        self._attachment = network.attachment
+        self._node_account = identity.nodes.email
+        self._cluster = cluster
+        self.volume_key = keys.volumes.id
         self._parts = GkeParts(cluster.cluster, self.volume_key)
         self._connect_cluster(
             context,

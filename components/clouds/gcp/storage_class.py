@@ -60,7 +60,7 @@ class StorageClass(StorageClassComponent):
         ArgumentError: the name or an argument is wrong.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = GcpStorageClassArguments
+    _ARGUMENTS: ClassVar[type[Model]] = GcpStorageClassArguments
 
     name: pulumi.Output[str]
 

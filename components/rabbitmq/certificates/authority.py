@@ -55,7 +55,7 @@ class CertificateAuthority(pulumi.ComponentResource):
         ArgumentError: the arguments are wrong; nothing is registered.
     """
 
-    ARGUMENTS: ClassVar[type[Model]] = AuthorityArguments
+    _ARGUMENTS: ClassVar[type[Model]] = AuthorityArguments
 
     certificate: pulumi.Output[str]
     private_key: pulumi.Output[str]

@@ -41,7 +41,7 @@ class StackArguments:
     Attributes:
         component: the class as programs name it.
         name: the component's name.
-        model: the component's `ARGUMENTS`.
+        model: the component's `_ARGUMENTS`.
         places: the path in the settings of each argument that has one.
         others: the settings that the component adds by itself.
         root: the path in the settings of the mapping that most arguments are keys of.

@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
+from scripts.components.catalog import describe_components
 from tests.releases.keeping import KEPT
 from tests.support.example_programs import list_examples
 from tests.support.new_projects import replace_text
@@ -226,6 +227,26 @@ def test_an_editor_explains_an_argument_and_its_keys(python, tmp_path):
         assert "never puts two brokers on one node" in host
         assert 'Default: `"required"`' in host
         assert "Number of brokers" in editor.read_hover("repl")
+
+
+def test_an_editor_offers_only_the_members_that_the_reference_promises(python, tmp_path):
+    promised = {item.name: set(item.outputs) for item in describe_components()[0]}
+    promised["ClusterReference"] = set()
+    promised["RabbitMQCluster"] |= {"authority", "failover"}
+    promised["Estate"] |= {"authority", "failover", "exports"}
+    promised["VirtualHost"].add("credentials")
+    promised["Failover"].add("from_config")
+    lines = ["from pulumi import ComponentResource", "from warren.components import *"]
+    lines.append("from warren.components import aws, azure, coredns, gcp")
+    lines += [f"def _(given: {name}): given.x" for name in ("ComponentResource", *promised)]
+    with open_in_editor(python, tmp_path, "\n".join(lines)) as editor:
+
+        def list_members(name):
+            offered = editor.list_completions(f": {name}): given.")
+            return {member for member in offered if not member.startswith("_")}
+
+        of_pulumi = list_members("ComponentResource")
+        assert {name: list_members(name) - of_pulumi for name in promised} == promised
 
 
 def test_a_cloud_without_its_sdk_names_the_extra(python, tmp_path):

@@ -63,7 +63,7 @@ def test_every_argument_of_a_class_is_in_the_schema_and_described(name):
     resource = SCHEMA["resources"][name_type_token(name)]
     # What the plugin makes of each name has to be the argument again.
     assert {to_snake(key) for key in resource["inputProperties"]} >= set(
-        import_component(name).ARGUMENTS.model_fields
+        import_component(name)._ARGUMENTS.model_fields
     )
     described = {**resource["inputProperties"], **resource["properties"]}
     assert [key for key, one in described.items() if not one["description"]] == []

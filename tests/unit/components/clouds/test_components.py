@@ -75,7 +75,7 @@ def run_cluster(cloud, *, own_network=False):
     def program():
         arguments = {**OWN_NETWORKS[cloud], "api": None} if own_network else {}
         cluster = create_cluster(cloud, **arguments)
-        names = type(cluster).__annotations__.keys() - {"ARGUMENTS", "provider"}
+        names = type(cluster).__annotations__.keys() - {"_ARGUMENTS", "provider"}
         found = {x: getattr(cluster, x) for x in names if not x.startswith("_")}
         pulumi.Output.all(**found).apply(attributes.update)
 
@@ -286,7 +286,7 @@ def test_every_argument_has_a_description(cloud):
     module = import_components(cloud)
     for class_ in (module.Cluster, module.StorageClass):
         assert [
-            x for x, field in class_.ARGUMENTS.model_fields.items() if not field.description
+            x for x, field in class_._ARGUMENTS.model_fields.items() if not field.description
         ] == []
 
 

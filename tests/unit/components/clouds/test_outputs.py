@@ -136,7 +136,7 @@ def list_samples(cloud):
         ("cluster-in-network", module.Cluster, owner | OWN_NETWORKS[cloud] | OWN[cloud]),
         ("storage-class", module.StorageClass, KEYS[cloud] | TAGS),
     ):
-        yield Sample(f"{cloud}-{name}", class_.ARGUMENTS, given, partial(build_component, class_))
+        yield Sample(f"{cloud}-{name}", class_._ARGUMENTS, given, partial(build_component, class_))
 
 
 SAMPLES = [sample for cloud in CLOUDS for sample in list_samples(cloud)]

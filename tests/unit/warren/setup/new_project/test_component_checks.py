@@ -91,5 +91,5 @@ def test_a_key_that_the_program_does_not_pass_on_is_refused(tmp_path, monkeypatc
 def test_the_templates_defaults_are_those_of_the_class(tmp_path):
     brokers = runpy.run_path(write_new_project(tmp_path) / "stack_config.py")["Brokers"]
     required = {"domain": "mq.example.com", "service": {"allowed_sources": ["10.0.0.0/8"]}}
-    spelled_out = RabbitMQCluster.ARGUMENTS(**asdict(brokers(**required)))
-    assert spelled_out.model_dump() == RabbitMQCluster.ARGUMENTS(**required).model_dump()
+    spelled_out = RabbitMQCluster._ARGUMENTS(**asdict(brokers(**required)))
+    assert spelled_out.model_dump() == RabbitMQCluster._ARGUMENTS(**required).model_dump()
