@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from functools import partial
 from urllib.parse import parse_qs, unquote, urlsplit
 
@@ -19,7 +19,7 @@ _FORM = "amqps://USER:PASSWORD@HOST/VHOST"
 
 def split_broker_url(
     name: str, url: pulumi.Input[str], given: Collection[str]
-) -> dict[str, pulumi.Input[str]]:
+) -> Mapping[str, pulumi.Input[str]]:
     """Returns `uri`, `user`, `password` and `vhost`.
 
     Args:
@@ -33,7 +33,7 @@ def split_broker_url(
     text = "is a part of url; remove one of them"
     refuse_arguments("ExternalBroker", name, [(key, text) for key in twice])
     if isinstance(url, str):
-        return {**_parse_url(name, url)}
+        return _parse_url(name, url)
     parts = pulumi.Output.secret(url).apply(partial(_parse_url, name))
     # The address is in a NetworkPolicy, which a preview should show.
     return {key: parts[key] for key in _PARTS} | {"uri": pulumi.Output.unsecret(parts["uri"])}
