@@ -1,6 +1,7 @@
 """A broker that is about to stop waits for another one that runs, and has not caught up."""
 
 import contextlib
+from concurrent.futures import ThreadPoolExecutor
 
 import pika
 import pytest
@@ -82,3 +83,24 @@ def test_queues_that_come_and_go_while_a_broker_is_cut_off_hold_up_no_stop(regio
     wait_until(lambda: away.evaluate("is_pid(whereis('%2F_added'))"))
     for broker in region.brokers:
         assert broker.evaluate(_AWAIT, Seconds=int(SECONDS)) == "ok"
+
+
+def test_brokers_that_all_stop_wait_for_no_quorum(region):
+    first, second, away = region.brokers
+
+    def stop_broker(broker):
+        result = broker.evaluate(_AWAIT, Seconds=int(SECONDS))
+        broker.evaluate("rabbit_maintenance:drain()")
+        return result
+
+    away.evaluate(_CUT)
+    try:
+        wait_until(lambda: first.evaluate(_WRITE_METADATA))
+        assert first.evaluate(_AWAIT, Seconds=3) == "timeout"
+        with ThreadPoolExecutor() as pool:
+            assert list(pool.map(stop_broker, (first, second))) == ["ok", "ok"]
+        assert away.evaluate(_AWAIT, Seconds=int(SECONDS)) == "ok"
+    finally:
+        away.evaluate(_HEAL)
+        for broker in (first, second):
+            broker.evaluate("rabbit_maintenance:revive()")

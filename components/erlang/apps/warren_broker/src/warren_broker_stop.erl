@@ -18,19 +18,43 @@
 -define(STORE, warren_replicas).
 -define(HANDOVERS, 10).
 
-%% The wait runs in a process of its own, since a call to a silent broker may outlast the time limit.
+%% Each wait runs in a process of its own, since a call to a silent broker may outlast the time limit.
 -spec await_peers(Seconds :: non_neg_integer()) -> ok | timeout.
 await_peers(Seconds) ->
-    {Process, Monitor} = spawn_monitor(fun() -> repeat_checks(#{}, 0) end),
-    receive
-        {'DOWN', Monitor, process, _, normal} -> ok;
-        {'DOWN', Monitor, process, _, Reason} -> error(Reason)
-    after min(Seconds * 1000, 16#ffffffff) ->
-        exit(Process, kill),
-        demonitor(Monitor, [flush]),
-        logger:warning("warren: the other brokers have not caught up in ~b s; this broker stops", [Seconds]),
-        timeout
+    Waits = maps:from_list([spawn_monitor(fun() -> repeat_checks(#{}, 0) end),
+                            spawn_monitor(fun announce_stop/0)]),
+    try
+        receive
+            {'DOWN', _, process, Ended, normal} when is_map_key(Ended, Waits) -> ok;
+            {'DOWN', _, process, Ended, Reason} when is_map_key(Ended, Waits) -> error(Reason)
+        after min(Seconds * 1000, 16#ffffffff) ->
+            logger:warning("warren: the other brokers have not caught up in ~b s; this broker stops",
+                           [Seconds]),
+            timeout
+        end
+    after
+        maps:foreach(fun(Process, Monitor) -> demonitor(Monitor, [flush]), exit(Process, kill) end, Waits)
     end.
+
+%% The registered name tells the others that this broker is about to stop.
+-spec announce_stop() -> ok.
+announce_stop() ->
+    _ = is_pid(whereis(?MODULE)) orelse register(?MODULE, self()),
+    await_full_stop().
+
+%% Returns once no other broker goes on, as when all are deleted: then there is no majority to keep.
+-spec await_full_stop() -> ok.
+await_full_stop() ->
+    timer:sleep(?INTERVAL),
+    case lists:all(fun is_stopping/1, nodes()) of
+        true -> ok;
+        false -> await_full_stop()
+    end.
+
+-spec is_stopping(node()) -> boolean().
+is_stopping(Node) ->
+    is_pid(rpc:call(Node, erlang, whereis, [?MODULE], ?TIMEOUT))
+        orelse rpc:call(Node, rabbit_maintenance, is_being_drained_local_read, [Node], ?TIMEOUT) =:= true.
 
 -spec repeat_checks(#{atom() => progress()}, non_neg_integer()) -> ok.
 repeat_checks(Earlier, Round) ->
