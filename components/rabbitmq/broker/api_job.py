@@ -27,7 +27,9 @@ from warren.components.shared.kubernetes import (
 from warren.components.shared.kubernetes.network_rules import API_PORTS, Egress, select_ports
 
 BROKER_PODS = [f"{BrokerNames.name}-{ordinal}" for ordinal in range(MAX_NODES)]
+BROKER_CLAIMS = [f"data-{pod}" for pod in BROKER_PODS]
 
+_GROUPS = {"statefulsets": "apps", "horizontalpodautoscalers": "autoscaling"}
 _CPU = "100m"
 """On a busy node, the request decides how long the compiler takes. A region runs one such Job at a time."""
 
@@ -35,7 +37,7 @@ _CPU = "100m"
 def build_rule(
     resource: str, verbs: Sequence[str], names: Sequence[str] | None = None
 ) -> rbac.v1.PolicyRuleArgs:
-    group = "apps" if resource == "statefulsets" else ""
+    group = _GROUPS.get(resource, "")
     return rbac.v1.PolicyRuleArgs(
         api_groups=[group], resources=[resource], resource_names=names, verbs=verbs
     )

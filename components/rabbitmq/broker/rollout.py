@@ -15,7 +15,12 @@ from typing import Any, cast
 import pulumi
 from pulumi_kubernetes import apps, batch
 
-from warren.components.rabbitmq.broker.api_job import BROKER_PODS, ApiProgram, build_rule
+from warren.components.rabbitmq.broker.api_job import (
+    BROKER_CLAIMS,
+    BROKER_PODS,
+    ApiProgram,
+    build_rule,
+)
 from warren.components.rabbitmq.broker.names import METRICS_PORT, BrokerNames
 from warren.components.rabbitmq.broker.stopping import compute_deregistration_seconds
 from warren.components.settings.models.broker.broker import Broker
@@ -43,6 +48,8 @@ def create_rollout_job(
         build_rule("statefulsets", ["get"], [BrokerNames.name]),
         build_rule("pods", ["list"]),
         build_rule("pods", ["delete"], BROKER_PODS),
+        build_rule("persistentvolumeclaims", ["get"], BROKER_CLAIMS),
+        build_rule("events", ["list", "create"]),
     ]
     digest = brokers.spec.apply(lambda spec: _compute_brokers_digest(settings.replicas, spec))
     return program.create_job(

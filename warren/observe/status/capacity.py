@@ -65,7 +65,7 @@ def describe_small_volumes(
     used = {f"data-rabbitmq-{number}" for number in range(brokers["spec"]["replicas"])}
     small = [
         f"{claim['metadata']['name']} has {capacity}"
-        for claim in _list_objects(cluster, namespace, "persistentvolumeclaims")
+        for claim in list_objects(cluster, namespace, "persistentvolumeclaims")
         if claim["metadata"]["name"] in used
         and (capacity := value_at(claim, "status", "capacity", "storage"))
         and parse_quantity(capacity) < parse_quantity(size)
@@ -80,15 +80,15 @@ def describe_small_volumes(
 
 def describe_failed_mounts(region: str, cluster: Cluster, namespace: str) -> Iterator[str]:
     """Yields the brokers that are not ready, and whose pods report that their volume does not mount."""
-    for pod in _list_unready_pods(cluster, namespace, "component=broker"):
+    for pod in list_unready_pods(cluster, namespace, "component=broker"):
         name, uid = pod["metadata"]["name"], pod["metadata"].get("uid")
-        claims = _list_objects(
+        claims = list_objects(
             cluster, namespace, f"persistentvolumeclaims?fieldSelector=metadata.name%3Ddata-{name}"
         )
         volume = value_at(next(iter(claims), None), "spec", "volumeName")
         failures = [
             event["message"]
-            for event in _list_objects(
+            for event in list_objects(
                 cluster, namespace, f"events?fieldSelector=involvedObject.uid%3D{uid}"
             )
             if event.get("reason") in ("FailedMount", "FailedAttachVolume")
@@ -106,7 +106,7 @@ def describe_failed_mounts(region: str, cluster: Cluster, namespace: str) -> Ite
 
 
 def describe_stopped_monitoring(cluster: Cluster, namespace: str) -> Iterator[str]:
-    for pod in _list_unready_pods(cluster, namespace, "component=monitoring"):
+    for pod in list_unready_pods(cluster, namespace, "component=monitoring"):
         if server := _SERVERS.get((name := pod["metadata"]["name"]).rpartition("-")[0]):
             yield (
                 f"its {server} is not ready, so alerts may not arrive: "
@@ -114,11 +114,11 @@ def describe_stopped_monitoring(cluster: Cluster, namespace: str) -> Iterator[st
             )
 
 
-def _list_unready_pods(cluster: Cluster, namespace: str, label: str) -> list[Mapping[str, Any]]:
+def list_unready_pods(cluster: Cluster, namespace: str, label: str) -> list[Mapping[str, Any]]:
     selector = quote(f"app.kubernetes.io/{label}")
     return [
         pod
-        for pod in _list_objects(cluster, namespace, f"pods?labelSelector={selector}")
+        for pod in list_objects(cluster, namespace, f"pods?labelSelector={selector}")
         if not any(
             (one["type"], one["status"]) == ("Ready", "True")
             for one in pod["status"].get("conditions", ())
@@ -126,7 +126,7 @@ def _list_unready_pods(cluster: Cluster, namespace: str, label: str) -> list[Map
     ]
 
 
-def _list_objects(cluster: Cluster, namespace: str, path: str) -> Sequence[Mapping[str, Any]]:
+def list_objects(cluster: Cluster, namespace: str, path: str) -> Sequence[Mapping[str, Any]]:
     """Returns none if they can't be listed: operators have needed no right to claims and events."""
     try:
         return cluster.request("GET", f"/api/v1/namespaces/{namespace}/{path}").get("items") or ()

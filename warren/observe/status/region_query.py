@@ -24,7 +24,7 @@ from warren.clients.stack.region import (
 )
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.observe.status import capacity, drift, parameters, placement, separation
+from warren.observe.status import capacity, drift, parameters, pending, placement, separation
 from warren.observe.status import undeclared as kept
 from warren.observe.status.autoscaler import is_autoscaled, list_autoscaler_problems
 from warren.observe.status.certificates import fetch_certificates
@@ -149,6 +149,8 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
     region.placement = placement.fetch_placements(cluster, namespace)
     counts = (region.nodes_ready, region.nodes_wanted)
     missing = list(placement.describe_missing_brokers(region.placement, *counts))
+    if region.nodes_ready < region.nodes_wanted:
+        missing += pending.describe_pending_brokers(cluster, namespace)
     region.problems += missing
     if placement.lacks_only_nodes(region.placement, *counts):
         region.lasting += missing
@@ -237,6 +239,7 @@ def _add_silent_brokers(brokers: RegionBrokers, answers: RegionAnswers) -> None:
 def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) -> None:
     name, outputs, region, pods = brokers.name, brokers.outputs, answers.region, brokers.pods
     kubectl = partial(suggest_kubectl, brokers.cluster, brokers.namespace)
+    started = pending.count_brokers_with_volumes(brokers.cluster, brokers.namespace, region)
     # Results of one broker only: if it fails in between, the next one is queried from the start.
     differing, alarms, failures = list[str](), list[str](), list[str]()
     for pod in pods:
@@ -245,7 +248,7 @@ def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) 
                 differing = _compare_definitions(brokers, management, answers)
                 if answers.administrator_password:
                     administrator = management.as_user(ADMIN, answers.administrator_password)
-                    if separation.is_separated(administrator, pods, region.nodes_wanted):
+                    if separation.is_separated(administrator, pods, started):
                         region.separated.append(pod)
                         differing, region.drift, region.owned_drift = [], [], {}
                         continue

@@ -23,7 +23,7 @@ def is_separated(administrator: Management, ready: Collection[str], wanted: int)
     Args:
         administrator: the broker's management API.
         ready: names of the region's ready pods.
-        wanted: the number of its brokers.
+        wanted: the number of its brokers, without those that have never had a volume.
     """
     nodes = administrator.get("/api/nodes?columns=name") or ()
     members = {parse_pod_name(node["name"]) for node in nodes}

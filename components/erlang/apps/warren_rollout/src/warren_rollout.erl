@@ -17,13 +17,18 @@
                     delete := fun((map()) -> boolean()),
                     survey := warren_rollout_choice:survey(),
                     has_alarm := fun((broker()) -> boolean()),
+                    find_cause := fun((broker()) -> warren_rollout_causes:cause()),
+                    warn := fun((iodata()) -> ok),
                     now := fun(() -> integer()),
                     pause := fun(() -> ok),
                     log := fun((iodata()) -> ok)}.
 
 %% `restarted`: the brokers that ran until this job stopped them.
 %% `since`: when each present wait began.
--type progress() :: #{restarted := [binary()], since := #{term() => integer()}, logged := iodata()}.
+%% `causes`: why brokers were away at the time `asked`. `warned`: what the user has been told of that.
+-type progress() :: #{restarted := [binary()], since := #{term() => integer()}, logged := iodata(),
+                      causes := #{binary() => {lasting | passing, binary()}}, asked := integer(),
+                      warned := [iodata()]}.
 
 %% Whether this job has stopped a broker, and for how many seconds it has been away and stuck. The time in
 %% which it stops is not counted: after its grace period it is stuck.
@@ -33,6 +38,8 @@
 
 -define(STRATEGY, <<"warren.dev/update-strategy">>).
 
+%% Seconds until the job asks why a broker is away, and asks again. Any new pod is stuck for a moment.
+-define(ASK, 10).
 %% Seconds until the job gives up on a broker that was lost by no doing of this job, and is stuck.
 -define(STUCK, 30).
 %% The same for a broker that this update starts. An autoscaler may have to add its node.
@@ -51,6 +58,12 @@ start() ->
     Log = fun(Text) -> io:format("~ts~n", [iolist_to_binary(Text)]) end,
     Survey = fun(Brokers) -> warren_rollout_metrics:survey_brokers(Brokers, list_to_integer(Port)) end,
     HasAlarm = fun(Broker) -> warren_rollout_metrics:has_alarm(Broker, list_to_integer(Port)) end,
+    Request = fun warren_rollout_api:send_request/3,
+    FindCause = fun(Broker) ->
+                    {Workload, _} = warren_rollout_api:fetch_workload(Namespace, Set),
+                    warren_rollout_causes:find_cause(Broker, Workload, Namespace, Request)
+                end,
+    Warn = fun(Text) -> warren_rollout_events:post_warning('Waiting', Text, Namespace, Request) end,
     {Result, Summary} =
         roll_out(#{name => Name,
                    namespace => Namespace,
@@ -58,6 +71,8 @@ start() ->
                    delete => fun(Pod) -> warren_rollout_api:delete_pod(Namespace, Pod) end,
                    survey => Survey,
                    has_alarm => HasAlarm,
+                   find_cause => FindCause,
+                   warn => Warn,
                    now => fun() -> os:system_time(second) end,
                    pause => fun() -> timer:sleep(1000) end,
                    log => Log}),
@@ -67,7 +82,9 @@ start() ->
     end.
 
 -spec roll_out(region()) -> outcome().
-roll_out(Region) -> repeat_steps(Region, #{restarted => [], since => #{}, logged => []}).
+roll_out(Region) ->
+    repeat_steps(Region,
+                 #{restarted => [], since => #{}, logged => [], causes => #{}, asked => 0, warned => []}).
 
 -spec repeat_steps(region(), progress()) -> outcome().
 repeat_steps(#{pause := Pause} = Region, Progress) ->
@@ -86,7 +103,7 @@ take_step(#{name := Name, fetch := Fetch, now := Now} = Region, Progress) ->
         {#{?STRATEGY := <<"RollingUpdate">>}, #{<<"status">> := #{<<"observedGeneration">> := Generation}}} ->
             advance_brokers(warren_rollout_pods:list_brokers(Set, Pods, Now()), Region, Progress);
         {#{?STRATEGY := <<"RollingUpdate">>}, _} ->
-            throw({api, "the StatefulSet's controller has not seen the change"});
+            throw({api, <<"the StatefulSet's controller has not seen the change">>});
         _ ->
             %% This job has outlived an interrupted update, and a later one leaves the restarts to a person.
             {error, ["update_strategy of ", Name, " is no longer RollingUpdate."]}
@@ -109,7 +126,7 @@ advance_brokers(Brokers, #{name := Name, survey := Survey, has_alarm := HasAlarm
 -spec replace_pod(broker(), region(), progress()) -> progress().
 replace_pod(#{name := Name, pod := Pod, phase := Phase, why := Why}, #{delete := Delete} = Region,
             #{restarted := Restarted} = Progress) ->
-    Anew = Progress#{since := #{}},
+    Anew = Progress#{since := #{}, causes := #{}},
     case {Delete(Pod), Phase} of
         {false, _} -> Progress;
         {true, ready} -> log_change(["restarting ", Name], Region, Anew#{restarted := [Name | Restarted]});
@@ -130,10 +147,34 @@ wait_for_brokers(Away, Brokers, #{now := Now, survey := Survey} = Region,
     AreLost = lists:all(fun is_lost/1, Waits)
         andalso not warren_rollout_choice:are_joining(Away, Brokers, Survey),
     Due = [Name || #{name := Name, outdated := true} <- Brokers],
+    #{causes := Causes} = Next = report_causes(lists:zip(Away, Waits), Region, Progress#{since := Since}),
+    Lasting = [Name || {#{name := Name}, #{stuck := Stuck}} <- lists:zip(Away, Waits), Stuck >= ?STUCK,
+                       #{Name := {lasting, _}} <- [Causes]],
     case AreLost andalso warren_rollout_choice:can_end_without(Away, Brokers, Survey) of
         true -> {ok, ["No restart is due, and a majority is ready. Away: ", describe_brokers(Away), "."]};
-        false when IsOverdue; AreLost, Due =/= [] -> {error, explain_refusal(Away, Due, Region)};
-        false -> log_change(["waiting for ", describe_brokers(Away)], Region, Progress#{since := Since})
+        false when IsOverdue; AreLost, Due =/= []; length(Lasting) =:= length(Away) ->
+            {error, explain_refusal([add_cause(Broker, Causes) || Broker <- Away], Due, Region)};
+        false -> log_change(["waiting for ", describe_brokers(Away)], Region, Next)
+    end.
+
+-spec report_causes([{broker(), wait()}], region(), progress()) -> progress().
+report_causes(Waits, #{now := Now, find_cause := FindCause, warn := Warn},
+              #{asked := Asked, warned := Warned} = Progress) ->
+    case Now() - Asked >= ?ASK of
+        true ->
+            Causes = #{Name => Cause || {#{name := Name} = Broker, #{away := Away}} <- Waits, Away >= ?ASK,
+                                        {_, _} = Cause <- [FindCause(Broker)]},
+            New = [[Name, ": ", Why] || Name := {_, Why} <- Causes] -- Warned,
+            lists:foreach(Warn, New),
+            Progress#{causes := Causes, asked := Now(), warned := New ++ Warned};
+        false -> Progress
+    end.
+
+-spec add_cause(broker(), map()) -> broker().
+add_cause(#{name := Name} = Broker, Causes) ->
+    case Causes of
+        #{Name := {_, Why}} -> Broker#{why := Why};
+        _ -> Broker
     end.
 
 -spec is_lost(wait()) -> boolean().
@@ -163,7 +204,7 @@ describe_brokers(Brokers) ->
 -spec wait_for_api(term(), region(), progress()) -> progress() | outcome().
 wait_for_api(Reason, #{name := Name, now := Now} = Region, #{since := Before} = Progress) ->
     Began = maps:get(api, Before, Now()),
-    Text = unicode:characters_to_binary(io_lib:format("~0tp", [Reason], [{chars_limit, 400}])),
+    Text = warren_rollout_api:describe_failure(Reason),
     case Now() - Began >= ?API of
         true ->
             {error, ["The Kubernetes API of ", Name, " does not serve this Job: ", Text, ". Let its pod "

@@ -1,7 +1,8 @@
 %% The requests to the Kubernetes API, with the token of the pod's service account.
 -module(warren_rollout_api).
 
--export([select_address_family/0, fetch_workload/2, delete_pod/2, send_request/3, describe_server/0]).
+-export([select_address_family/0, fetch_workload/2, delete_pod/2, send_request/3, describe_server/0,
+         describe_failure/1]).
 
 -define(ACCOUNT, "/var/run/secrets/kubernetes.io/serviceaccount/").
 -define(TIMEOUT_MS, 15000).
@@ -48,7 +49,8 @@ describe_server() ->
            {server_name_indication, "kubernetes.default.svc"}],
     {os:getenv("KUBERNETES_SERVICE_HOST"), list_to_integer(os:getenv("KUBERNETES_SERVICE_PORT")), Token, Tls}.
 
--spec send_request(get | delete | patch, iodata(), none | {string(), binary()}) -> {integer(), binary()}.
+-spec send_request(get | delete | patch | post, iodata(), none | {string(), binary()}) ->
+          {integer(), binary()}.
 send_request(Method, Path, Content) ->
     {Host, Port, Token, Tls} = describe_server(),
     Server = uri_string:recompose(#{scheme => "https", host => Host, port => Port, path => ""}),
@@ -63,3 +65,20 @@ send_request(Method, Path, Content) ->
         {ok, {{_, Code, _}, _, Answer}} when is_binary(Answer) -> {Code, Answer};
         {error, Reason} -> throw({api, Reason})
     end.
+
+%% Puts the reason of `{api, Reason}` into words.
+-spec describe_failure(term()) -> iodata().
+describe_failure(<<Text/binary>>) -> Text;
+describe_failure({Code, Body}) when is_integer(Code) ->
+    try <<_/binary>> = map_get(<<"message">>, json:decode(Body))
+    catch error:_ -> ["HTTP status ", integer_to_list(Code)]
+    end;
+describe_failure({error, Reason}) -> describe_failure(Reason);
+describe_failure({failed_connect, [_, {_, _, Reason} | _]}) -> describe_failure(Reason);
+describe_failure({tls_alert, {Alert, _}}) -> ["TLS: ", describe_failure(Alert)];
+describe_failure(Reason) when is_atom(Reason) ->
+    case inet:format_error(Reason) of
+        "unknown POSIX error" ++ _ -> string:replace(atom_to_list(Reason), "_", " ", all);
+        Text -> Text
+    end;
+describe_failure(_) -> "the connection has failed".

@@ -78,7 +78,9 @@ read_phase(Status, Process) ->
     case {find_condition(<<"Ready">>, Status), find_condition(<<"PodScheduled">>, Status), Troubles} of
         {#{<<"status">> := <<"True">>}, _, _} -> {ready, <<"it is ready">>};
         {_, #{<<"status">> := <<"False">>} = Scheduled, _} ->
-            {stuck, <<"it has no node: ", (maps:get(<<"message">>, Scheduled, <<"Unschedulable">>))/binary>>};
+            Message = maps:get(<<"message">>, Scheduled, <<"Unschedulable">>),
+            [Reason | _] = binary:split(Message, [<<" no new claims to deallocate">>, <<" preemption: ">>]),
+            {stuck, <<"it has no node: ", Reason/binary>>};
         {_, _, [Trouble | _]} -> {stuck, Trouble};
         _ when Process =:= started -> {stuck, <<"its listener is closed">>};
         _ -> {starting, <<"it is starting">>}

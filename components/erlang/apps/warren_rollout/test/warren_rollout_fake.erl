@@ -46,7 +46,7 @@ build_pods(States) ->
 %% Options: `returns`, a pod's state after its deletion; `then`, which changes all states after each deletion;
 %% `unreachable`, the members that each broker can't reach; and any function of the region.
 roll_out(States, Options) ->
-    [put(Key, Value) || Key := Value <- #{states => States, deleted => [], time => 0}],
+    [put(Key, Value) || Key := Value <- #{states => States, deleted => [], time => 0, warnings => []}],
     Then = maps:get(then, Options, fun(Same) -> Same end),
     Delete = fun(#{<<"metadata">> := #{<<"name">> := <<"rabbitmq-", Digit>>}}) ->
                  {Before, [_ | After]} = lists:split(Digit - $0, get(states)),
@@ -58,6 +58,8 @@ roll_out(States, Options) ->
                fetch => fun() -> {build_set(length(States)), build_pods(get(states))} end,
                survey => fun(Some) -> [maps:get(unreachable, Options, count_stopped()) || _ <- Some] end,
                has_alarm => fun(_) -> true end,
+               find_cause => fun(_) -> none end,
+               warn => fun(Text) -> put(warnings, [{get(time), iolist_to_binary(Text)} | get(warnings)]) end,
                now => fun() -> get(time) end,
                pause => fun() -> put(time, get(time) + 1), ok end},
     {Result, Text} = warren_rollout:roll_out(maps:merge(Region, Options)),

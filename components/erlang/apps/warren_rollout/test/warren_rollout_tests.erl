@@ -81,3 +81,26 @@ an_alarm_with_a_new_image_stops_the_rollout_test() ->
             || {Number, Age} <- [{0, old}, {1, old}, {2, new}]],
     {error, Text, [], _} = roll_out([?OLD, ?OLD, ?NEW], #{fetch => fun() -> {build_set(3), Pods} end}),
     ?assertNotEqual(nomatch, string:find(Text, "rabbitmq-2 (it has an alarm with the new image)")).
+
+a_cause_that_may_pass_is_told_once_and_waited_for_test() ->
+    Fetch = fun() ->
+                State = case get(time) < 180 of true -> unscheduled; false -> ready end,
+                {build_set(1), [build_pod(0, new, State)]}
+            end,
+    FindCause = fun(_) -> {passing, <<"no node">>} end,
+    ?assertMatch({ok, _, [], 180}, roll_out([?NEW], #{fetch => Fetch, find_cause => FindCause})),
+    ?assertEqual([{10, <<"rabbitmq-0: no node">>}], get(warnings)).
+
+a_lasting_cause_ends_the_job_early_test() ->
+    {error, Text, [], 30} =
+        roll_out([{new, unscheduled}], #{find_cause => fun(_) -> {lasting, <<"class">>} end}),
+    ?assertNotEqual(nomatch, string:find(Text, "rabbitmq-0 (class)")).
+
+a_failure_of_the_api_is_no_erlang_term_test() ->
+    [begin
+         {error, Text, [], _} = roll_out([?OLD], #{fetch => fun() -> throw({api, Reason}) end}),
+         ?assertNotEqual(nomatch, string:find(Text, ["this Job: ", Words, ". "]))
+     end || {Reason, Words} <- [{{403, <<"{\"message\": \"forbidden\"}">>}, "forbidden"},
+                                {socket_closed_remotely, "socket closed remotely"},
+                                {{failed_connect, [{to_address, {"api", 443}}, {inet, [inet], econnrefused}]},
+                                 "connection refused"}]].

@@ -56,7 +56,8 @@ def test_a_new_user_does_not_run_the_job(default) -> None:
 
 def test_the_job_may_delete_only_brokers(default) -> None:
     rules = default.find_one("Role", "east-rollout").inputs["rules"]
-    (writing,) = [rule for rule in rules if not {*rule["verbs"]} <= {"get", "list"}]
+    writing, events = [rule for rule in rules if not {*rule["verbs"]} <= {"get", "list"}]
+    assert (events["verbs"], events["resources"]) == (["list", "create"], ["events"])
     assert (writing["verbs"], writing["resources"]) == (["delete"], ["pods"])
     assert writing["resourceNames"] == [f"rabbitmq-{ordinal}" for ordinal in range(9)]
 
