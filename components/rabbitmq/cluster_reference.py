@@ -80,6 +80,8 @@ class ClusterHandle:
         self.resource: pulumi.Resource | None = None  # the cluster, if it is of this program
         self.parts: Sequence[pulumi.Resource] = ()  # its children, without those that a caller adds
         self.options = pulumi.ResourceOptions()  # those that the cluster adds to all its objects
+        # Tells this program's brokers from earlier ones, if their namespace outlasts them.
+        self.guest_uid: pulumi.Output[str] | None = None
         self.facts = self.read("cluster").apply(self._decode_facts)
 
     def read(self, key: str) -> pulumi.Output[Any]:

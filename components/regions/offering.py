@@ -60,6 +60,8 @@ def _build_handle(
     handle.resource = region.component
     handle.options = region.added_options
     handle.parts = list_children(region.component)
+    if spec.has_existing_namespace():
+        handle.guest_uid = region.broker.cluster.metadata.apply(read_uid)
     # The encoded facts are unknown while an Output among the brokers' settings is.
     handle.facts = pulumi.Output.from_input(region.facts)
     return handle

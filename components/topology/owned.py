@@ -43,6 +43,7 @@ from warren.components.topology.job import (
     mount_annotation,
     mount_document,
 )
+from warren.components.topology.release_name import choose_release_name
 
 _CHART = Path(__file__).parent / "removal_chart"
 DIGEST_ANNOTATION = "warren.dev/digest"
@@ -193,7 +194,7 @@ class OwnedDefinitions(pulumi.ComponentResource):
 
         return helm.v3.Release(
             name,
-            name=self._args.owner.object_name,
+            name=choose_release_name(self._args.owner.object_name, self._args.cluster),
             namespace=self._namespace,
             chart=_locate_chart(),
             values=self._args.cluster.facts.apply(build_values),
