@@ -9,6 +9,7 @@ from typing import Any
 
 import pulumi
 
+from warren.components.guards.maintenance import is_first_update_unfinished, is_rollout_unfinished
 from warren.components.rabbitmq.broker.names import BROKER, SERIES_ANNOTATION, STORAGE_ANNOTATION
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.rabbitmq.images import find_oldest_upgradable_series
@@ -170,12 +171,13 @@ def _find_broker_losses(
 ) -> Iterator[Loss]:
     region, outputs, new = key.name, deployed[key], planned[key]
     current, wanted = _compare_broker_counts(key, deployed, planned)
-    if wanted == 1 and current > 1:
+    # Only the Job can tell whether the brokers of an unfinished rollout have anything to lose.
+    if wanted == 1 and current > 1 and not is_rollout_unfinished(region):
         yield Loss(
             f"brokers/{region}",
             f"{region}: {current} brokers would become {wanted} ({name_key('broker.replicas')}, "
             f"{name_key('broker.autoscaling')}). Each message would then be on one disk, and classic "
-            "queues of the other brokers would be gone. Queue members move only if rabbitmq-0 is in sync, "
+            "queues of the other brokers would be gone. Brokers leave only if rabbitmq-0 is in sync, "
             "with a quorum and without an alarm",
         )
     series = [
@@ -186,7 +188,8 @@ def _find_broker_losses(
         yield Loss(
             f"series/{region}",
             f"{region}: RabbitMQ {series[0]} is deployed, and {series[1]} can't read its data "
-            f"({name_key('broker.version')}). This {name_source()} may be older than the last upgrade",
+            f"({name_key('broker.version')}). This {name_source()} may be older than the last upgrade. "
+            f"Write {series[0]} again, with its image",
         )
     elif None not in series and _parse_series(series[0]) < _parse_series(
         oldest := find_oldest_upgradable_series(series[1])
@@ -216,7 +219,7 @@ def _find_unchanged_volumes(region: str, outputs: _Outputs, new: PlannedResource
         read_property(side, "metadata", "annotations", STORAGE_ANNOTATION)
         for side in (outputs, new.inputs)
     ]
-    if None in declared:
+    if None in declared or is_first_update_unfinished(region):
         return
     (size, _, class_), (new_size, _, new_class) = (text.partition(", ") for text in declared)
     # Releases up to 0.7.0 may have deployed a larger size that no volume has.
@@ -230,7 +233,7 @@ def _find_unchanged_volumes(region: str, outputs: _Outputs, new: PlannedResource
         yield Loss(
             f"volume/{region}",
             f"{region}: volumes can't shrink from {size} to {new_size} ({name_key('broker.storage')}). "
-            f"{remedy}",
+            f"{remedy}. To keep the volumes, write {size}",
         )
     elif new_class not in ("", class_):
         yield Loss(None, f"{region}: the brokers' volumes can't change to {new_class}. {remedy}")
@@ -358,7 +361,7 @@ def _describe_generation_rollback(name: str, current: int, wanted: int) -> Loss:
         f"secret/{name}",
         f"{name} is at generation {current}, and generation {wanted} would replace it by yet another secret "
         f"(password_generations, cookie_generation, link_generations). This {name_source()} may be older "
-        "than the last rotation",
+        f"than the last rotation. To keep the secret, write generation {current}",
     )
 
 

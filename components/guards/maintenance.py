@@ -22,15 +22,21 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.values import parse_quantity
 from warren.components.shared.context import Context
 from warren.components.state.deployed import (
+    get_known_state,
     read_broker_part,
 )
 from warren.components.state.failover import get_outage
 from warren.components.state.resources import (
     AUTOSCALER,
+    BROKERS,
     JOB,
     STATEFUL_SET,
+    TOPOLOGY,
+    ResourceKey,
     read_property,
 )
+
+_ROLE_BINDING = "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding"
 
 
 def needs_maintenance(
@@ -43,11 +49,32 @@ def needs_maintenance(
     brokers = _DeployedBrokers(name, read_broker_part(STATEFUL_SET, name))
     if region in dr.lost or get_outage().is_failover or "spec" not in brokers.stateful_set:
         return False
+    # The Job of a killed update is not in the state, but its permissions are.
+    if read_broker_part(_ROLE_BINDING, f"{name}-maintenance"):
+        return True
     if brokers.differs_from(settings, storage_class):
         return True
     if isinstance(storage_class, pulumi.Output):
         pulumi.Output.from_input(storage_class).apply(brokers.warn_of_other_class)
     return False
+
+
+def is_rollout_unfinished(name: str) -> bool:
+    """Returns whether a region's last update ended before its brokers were ready. Some may never have run."""
+    state = get_known_state()
+    job = ResourceKey((BROKERS, JOB), f"{name}-rollout")
+    has_begun = (
+        state.objects.get(job) in state.unfinished.unsettled
+        or job in state.unfinished.creations
+        or bool(read_property(state.find_outputs(job), "status", "failed"))
+    )
+    return has_begun and not state.has_succeeded(job)
+
+
+def is_first_update_unfinished(name: str) -> bool:
+    """Returns whether a region's brokers have never been ready for their topology."""
+    topology = ResourceKey((TOPOLOGY, JOB), f"{name}-topology")
+    return is_rollout_unfinished(name) and topology not in get_known_state().objects
 
 
 def count_brokers(name: str, settings: Broker) -> int:

@@ -179,7 +179,6 @@ def test_every_module_has_tests(program: Application) -> None:
         "warren_copies",
         *(f"warren_copies_{name}" for name in ("backup", "promotion", "scans")),
         *(f"warren_maintenance_{name}" for name in ("members", "region", "template", "volumes")),
-        "warren_maintenance_exec",  # needs Kubernetes: `tests/pulumi/test_second_year.py`
         "warren_replication_clock",
         "warren_rollout_api",  # needs Kubernetes: `tests/pulumi/test_missing_broker.py`
         "warren_topology_log",

@@ -1,9 +1,13 @@
-"""The life of a program: a few steps that a seed draws, the loss of the primary, and the way back."""
+"""The life of a program: a mistake and steps that a seed draws, the primary's loss, and the way back."""
 
 import itertools
 import random
 
+from tests.lab.waiting import poll_until
 from tests.pulumi.own_stacks import open_channel
+
+_WRONG_VALUES = ({"storage_class": "Premium_LRS"}, {"storage": "1Mi"}, {"replicas": 2})
+_MAINTAINED_CHANGES = ({"storage_class": "lab-local"}, {"storage_class": "missing"})
 
 
 def change(shop, _):
@@ -42,6 +46,38 @@ def break_primary(shop, dice):
     shop.break_primary(is_killed=dice.random() < 0.5)
 
 
+def write_wrong_value(shop, region, dice):
+    shop.clusters[region] = dice.choice(_WRONG_VALUES)
+    shop.update(fails=True)
+
+
+def kill_maintenance(shop, region, dice):
+    """Kills an update once its Job has a pod, or once that Job has replaced the StatefulSet."""
+    watched = dice.choice(
+        [("pods", "app.kubernetes.io/component=maintenance"), ("statefulsets", "")]
+    )
+
+    def list_uids():
+        kind, selector = watched
+        output = "--output=jsonpath={.items[*].metadata.uid}"
+        return set(shop.site.kubectl(region, "get", kind, f"--selector={selector}", output).split())
+
+    before = list_uids()
+    shop.clusters[region] = dice.choice(_MAINTAINED_CHANGES)
+    with shop.start_update(is_killed=True):
+        poll_until(lambda: list_uids() - before)
+
+
+def make_and_revert_mistake(shop, dice):
+    region = dice.choice([shop.primary, shop.standby])
+    good = shop.clusters[region]
+    mistake = dice.choice([write_wrong_value, kill_maintenance])
+    print(f"## {mistake.__name__} in {region}", flush=True)
+    mistake(shop, region, dice)
+    shop.clusters[region] = good
+    shop.update()
+
+
 def draw_steps(dice):
     """Nothing but the failover follows a broken primary."""
     steps = [change, fail_change, interrupt_change, kill_change, switch_over, refresh]
@@ -63,6 +99,7 @@ def lose_primary(shop, dice):
 def live(shop, seed):
     dice = random.Random(seed)  # noqa: S311
     with shop.keep_ledger():
+        make_and_revert_mistake(shop, random.Random(f"mistake {seed}"))  # noqa: S311
         lose_primary(shop, dice)
         shop.bring_back()
         shop.fail_back()

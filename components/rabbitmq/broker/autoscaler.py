@@ -15,12 +15,30 @@ from warren.components.rabbitmq.broker.names import CONTAINER
 from warren.components.settings.models.broker.autoscaling import Autoscaling
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.values import duration_seconds
+from warren.components.state.deployed import read_broker_part
+from warren.components.state.resources import STATEFUL_SET, read_property
 
 AUTOSCALED_ANNOTATION = {"warren/autoscaled": "true"}
 """Annotation of a StatefulSet whose `replicas` an autoscaler sets."""
 
 AUTOSCALED_PROPERTIES = ["spec.replicas"]
 """Properties of a StatefulSet that its autoscaler sets, so that `up` does not remove the added brokers."""
+
+FORCED = {"pulumi.com/patchForce": "true"}
+"""Annotation with which Pulumi takes back a field that the autoscaler or a Job has set."""
+
+_WAS_AUTOSCALED = "warren.dev/was-autoscaled"
+FORMERLY_AUTOSCALED = {_WAS_AUTOSCALED: "true", **FORCED}
+"""Annotations of a StatefulSet whose autoscaler was removed, and still owns the field `replicas`."""
+
+
+def has_had_autoscaler(name: str) -> bool:
+    """Returns whether a region's deployed brokers have an autoscaler, or have had one."""
+    brokers = read_broker_part(STATEFUL_SET, name)
+    return any(
+        read_property(brokers, "metadata", "annotations", key)
+        for key in (*AUTOSCALED_ANNOTATION, _WAS_AUTOSCALED)
+    )
 
 
 def create_autoscaler(

@@ -12,7 +12,7 @@ from pulumi_kubernetes import apps, batch, core, meta, policy
 
 from warren.components.rabbitmq.broker import configuration
 from warren.components.rabbitmq.broker.arguments import BrokerArgs
-from warren.components.rabbitmq.broker.autoscaler import create_autoscaler
+from warren.components.rabbitmq.broker.autoscaler import FORCED, create_autoscaler
 from warren.components.rabbitmq.broker.distribution import Distribution, DistributionArgs
 from warren.components.rabbitmq.broker.ingress import ManagementIngress, ManagementIngressArgs
 from warren.components.rabbitmq.broker.maintenance import MaintenanceJobs
@@ -132,7 +132,7 @@ class Broker(pulumi.ComponentResource):
         if jobs:
             jobs.create_job("grow", self.ready, *prepared)
         create_autoscaler(
-            name, args.settings, self._build_metadata(names.name), self.cluster, child
+            name, args.settings, self._build_metadata(names.name, FORCED), self.cluster, child
         )
         self.register_outputs(
             {"host": self.host, "port": self.port, "server_name": self.server_name}

@@ -11,8 +11,14 @@ from collections.abc import Sequence
 import pulumi
 from pulumi_kubernetes import batch
 
-from warren.components.rabbitmq.broker.api_job import BROKER_PODS, ApiProgram, build_rule
+from warren.components.rabbitmq.broker.api_job import (
+    BROKER_CLAIMS,
+    BROKER_PODS,
+    ApiProgram,
+    build_rule,
+)
 from warren.components.rabbitmq.broker.arguments import BrokerArgs
+from warren.components.rabbitmq.broker.autoscaler import has_had_autoscaler
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.settings.rabbitmq.images import find_oldest_upgradable_series
 from warren.components.shared.cluster_program import read_call_script, read_cluster_sources
@@ -21,7 +27,7 @@ from warren.components.shared.kubernetes.uid import read_uid
 
 MAINTENANCE = Workload("rabbitmq", "maintenance")
 
-SHARED_MODULES = ("warren_rollout_api.erl", "warren_rollout_pods.erl")
+SHARED_MODULES = ("warren_rollout_api.erl", "warren_rollout_events.erl", "warren_rollout_pods.erl")
 
 _MINUTES = 90
 """The limit of each Job, below that of the workflow's update. The next update continues."""
@@ -36,20 +42,23 @@ class MaintenanceJobs:
             "warren_maintenance", {one: shared[one] for one in SHARED_MODULES}
         )
         files |= {"call.sh": read_call_script(), **read_cluster_sources()}
-        checkpoints = [f"warren-unfinished-{one}" for one in ("restart", "scale", "statefulset")]
+        tasks = ("cookie", "restart", "scale", "statefulset")
+        checkpoints = [f"warren-unfinished-{task}" for task in tasks]
         rules = [
             build_rule("statefulsets", ["get", "create", "patch", "delete"], [BrokerNames.name]),
+            build_rule("statefulsets", ["create", "patch"], [f"{BrokerNames.name}-dry-run"]),
             build_rule("configmaps", ["get", "create", "patch", "delete"], checkpoints),
-            build_rule(
-                "persistentvolumeclaims",
-                ["get", "patch", "delete"],
-                [f"data-{pod}" for pod in BROKER_PODS],
-            ),
+            build_rule("persistentvolumeclaims", ["get", "patch", "delete"], BROKER_CLAIMS),
             build_rule("secrets", ["get"], [f"{BrokerNames.name}-cookie"]),
             build_rule("pods", ["list"]),
             build_rule("pods", ["delete"], BROKER_PODS),
             build_rule("pods/exec", ["get", "create"], BROKER_PODS),
+            build_rule("events", ["list", "create"]),
         ]
+        if settings.autoscaling or has_had_autoscaler(name):
+            rules.append(
+                build_rule("horizontalpodautoscalers", ["get", "patch"], [BrokerNames.name])
+            )
         self._program = ApiProgram(name, MAINTENANCE, args.context, args.region, settings, opts)
         self._parts = self._program.create_parts(files, rules)
         self._target = pulumi.Output.json_dumps(

@@ -9,6 +9,7 @@ from pulumi_kubernetes import apps, core, meta
 
 from warren.components.rabbitmq.broker import updates
 from warren.components.rabbitmq.broker.arguments import BrokerArgs
+from warren.components.rabbitmq.broker.autoscaler import FORMERLY_AUTOSCALED, has_had_autoscaler
 from warren.components.rabbitmq.broker.names import BROKER, COOKIE_ANNOTATION, BrokerNames
 from warren.components.rabbitmq.broker.pod import build_broker_pod
 from warren.components.rabbitmq.broker.secrets import (
@@ -38,6 +39,8 @@ def create_stateful_set(
     checksum = updates.compute_config_checksum(args.settings, {**files, **plugin}, secret)
     annotations = updates.build_stateful_set_annotations(args.settings, args.storage_class)
     annotations[COOKIE_ANNOTATION] = str(args.settings.cookie_generation)
+    if not args.settings.autoscaling and has_had_autoscaler(name):
+        annotations |= FORMERLY_AUTOSCALED
     return apps.v1.StatefulSet(
         name,
         metadata=meta.v1.ObjectMetaArgs(

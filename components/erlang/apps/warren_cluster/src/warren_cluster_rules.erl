@@ -1,7 +1,8 @@
 %% What a survey says about a change of members: what stands against it, and which members are missing. Pure.
 -module(warren_cluster_rules).
 
--export([describe_unreliable/2, describe_risks/2, describe_stranded/2, plan_growth/3, plan_replacements/3]).
+-export([describe_unreliable/2, describe_risks/2, describe_stranded/2, describe_replicated/2,
+         plan_growth/3, plan_replacements/3]).
 
 -export_type([change/0]).
 
@@ -39,6 +40,12 @@ describe_risks(#{members := Members, running := Running, alarms := Alarms} = Sur
 describe_stranded(#{queues := Queues}, Leaving) ->
     [<<"classic queue ", (name_queue(Queue))/binary, " is only on ", Broker/binary>>
      || #{type := classic, members := [Broker]} = Queue <- Queues, lists:member(Broker, Leaving)].
+
+%% Names the queues that have a member on one of these brokers.
+-spec describe_replicated(survey(), [binary()]) -> [binary()].
+describe_replicated(Survey, Leaving) ->
+    [<<(name_queue(Queue))/binary, " has members on brokers that would leave">>
+     || #{members := Members} = Queue <- list_replicated(Survey), Members -- Leaving =/= Members].
 
 %% A queue should have the members that it asks for; else an odd number of them, and at least `Least`.
 -spec plan_growth(survey(), [binary()], integer()) -> [change()].

@@ -1,7 +1,10 @@
 %% Gives a running broker a new cookie or new certificates.
 -module(warren_cluster_secrets).
 
--export([install_cookie/1, restart_links/0, reload_certificates/0]).
+-export([has_cookie/1, install_cookie/1, restart_links/0, reload_certificates/0]).
+
+-spec has_cookie(binary()) -> boolean().
+has_cookie(Text) -> atom_to_binary(erlang:get_cookie()) =:= Text.
 
 %% Gives this node, its agent and its CLI tools the cookie. Erlang checks a cookie only when nodes connect,
 %% so the cluster stays together. An agent that does not run reads the file when it starts.

@@ -16,6 +16,7 @@ assess_cluster(Staying) ->
     #{members => Members, running => Running,
       unreliable => warren_cluster_rules:describe_unreliable(Survey, Staying),
       risks => warren_cluster_rules:describe_risks(Survey, Staying),
+      replicated => warren_cluster_rules:describe_replicated(Survey, Members -- Staying),
       stranded => warren_cluster_rules:describe_stranded(Survey, Members -- Staying)}.
 
 -spec grow_members([binary()], integer()) -> [binary()].

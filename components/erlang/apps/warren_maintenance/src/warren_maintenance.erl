@@ -20,7 +20,12 @@ start() ->
     ok = warren_rollout_api:select_address_family(),
     #{namespace := Namespace} = Target =
         #{binary_to_atom(Key) => Value || Key := Value <- json:decode(list_to_binary(Json))},
-    Region = Target#{request => fun warren_rollout_api:send_request/3,
+    {ok, Pod} = inet:gethostname(),
+    Request = fun warren_rollout_api:send_request/3,
+    Warn = fun(Reason, Text) -> warren_rollout_events:post_warning(Reason, Text, Namespace, Request) end,
+    Region = Target#{pod => list_to_binary(Pod),
+                     request => Request,
+                     warn => Warn,
                      call => warren_maintenance_exec:build_caller(Namespace, Directory),
                      now => fun() -> os:system_time(second) end,
                      pause => fun() -> timer:sleep(2000) end,
@@ -31,8 +36,9 @@ start() ->
     end.
 
 -spec run_phase(prepare | grow, region()) -> ok | {error, iodata()}.
-run_phase(Phase, #{name := Name} = Region) ->
+run_phase(Phase, #{name := Name} = Target) ->
     try
+        Region = warren_maintenance_turns:take_turn(Target),
         warren_maintenance_template:restore_set(Region),
         case {Phase, warren_maintenance_region:fetch_object(set, Region)} of
             {_, none} -> log("There are no brokers yet.", Region);
@@ -51,8 +57,10 @@ prepare_brokers(Set, Region) ->
     Scale = warren_maintenance_members:plan_scaling(Set, Region),
     NeedsFlags = check_series(Set, Region),
     warren_maintenance_template:update_template(Set, Region),
+    warren_maintenance_volumes:replace_unbound_claims(Region),
     warren_maintenance_volumes:grow_volumes(Set, Region),
     Scale(),
+    warren_maintenance_members:limit_autoscaler(Region),
     case NeedsFlags of
         true ->
             log("enabling the stable feature flags of the present series", Region),
@@ -61,23 +69,36 @@ prepare_brokers(Set, Region) ->
     end.
 
 -spec install_cookie(map(), region()) -> ok.
-install_cookie(Set, #{cookie_generation := Generation} = Region) ->
-    case read_annotation(<<"warren.dev/cookie-generation">>, Set) of
-        Generation -> ok;
-        <<>> when Generation =:= <<"1">> -> ok;
-        _ ->
-            #{<<"data">> := #{<<".erlang.cookie">> := Encoded}} =
-                warren_maintenance_region:fetch_object(cookie, Region),
+install_cookie(Set, Region) ->
+    #{<<"data">> := #{<<".erlang.cookie">> := Encoded}} =
+        warren_maintenance_region:fetch_object(cookie, Region),
+    Cookie = base64:decode(Encoded),
+    case is_cookie_due(Cookie, Set, Region) of
+        false -> ok;
+        true ->
+            warren_maintenance_region:write_checkpoint("cookie", #{}, Region),
             log("giving the brokers the new cookie", Region),
             %% The restart that follows a leak must reach all brokers, not the rest of an earlier one.
             warren_maintenance_region:delete_object({checkpoint, "restart"}, Region),
-            Give = fun() -> [give_cookie(One, base64:decode(Encoded), Region) || One <- fetch_brokers(Region)]
-                   end,
-            case lists:member(taken, retry(Give, Region)) of
-                true -> await(fun() -> call_any(secrets, restart_links, [], Region) end, Region);
-                false -> ok
-            end
+            Give = fun() -> [give_cookie(Broker, Cookie, Region) || Broker <- fetch_brokers(Region)] end,
+            _ = lists:member(taken, retry(Give, Region))
+                andalso await(fun() -> call_any(secrets, restart_links, [], Region) end, Region),
+            warren_maintenance_region:delete_object({checkpoint, "cookie"}, Region)
     end.
+
+%% A rotation that is undone has the StatefulSet's generation again, and yet another cookie.
+-spec is_cookie_due(binary(), map(), region()) -> boolean().
+is_cookie_due(Cookie, Set, #{cookie_generation := Generation, call := Call} = Region) ->
+    Deployed = case read_annotation(<<"warren.dev/cookie-generation">>, Set) of
+                   <<>> -> <<"1">>;
+                   Text -> Text
+               end,
+    HasOther = fun(Broker) ->
+                   try not Call(Broker, secrets, has_cookie, [Cookie]) catch throw:{api, _} -> false end
+               end,
+    Deployed =/= Generation
+        orelse warren_maintenance_region:read_checkpoint("cookie", Region) =/= none
+        orelse lists:any(HasOther, [Name || #{name := Name, process := serving} <- fetch_brokers(Region)]).
 
 %% A pod copies the cookie when it is created, so a broker that does not run needs a new pod.
 -spec give_cookie(warren_rollout_pods:broker(), binary(), region()) -> taken | ok.
@@ -95,6 +116,7 @@ check_series(#{<<"spec">> := #{<<"replicas">> := Count}} = Set,
     maybe
         [_, _] = Deployed ?= parse_series(read_annotation(<<"warren.dev/rabbitmq-series">>, Set)),
         true ?= Deployed < Wanted,
+        true ?= warren_maintenance_volumes:has_any_volume(Count, Region),
         #{<<"running">> := Running, <<"risks">> := Risks} =
             warren_maintenance_members:await_assessment(min(Count, Most), Region),
         Skipping = [[Broker, " runs ", Version, ", and has to go to ", Oldest, " first"]

@@ -3,7 +3,7 @@
 %% That is a WebSocket (RFC 6455), for which Erlang has no client. A message's first byte names its stream.
 -module(warren_maintenance_exec).
 
--export([build_caller/2]).
+-export([build_caller/2, run_command/3]).
 
 -define(STDIN, 0).
 -define(STATUS, 3).
@@ -22,7 +22,7 @@ build_caller(Namespace, Directory) ->
     fun(Broker, Module, Function, Arguments) ->
         Call = #{sources => Sources, module => Module, function => Function, arguments => Arguments},
         Path = ["/api/v1/namespaces/", Namespace, "/pods/", Broker, "/exec?", Query],
-        Printed = run_command(Path, [json:encode(Call), "\n"]),
+        Printed = run_command(warren_rollout_api:describe_server(), Path, [json:encode(Call), "\n"]),
         case re:run(Printed, "^answer: (\\S+)\n", [multiline, {capture, all_but_first, binary}]) of
             {match, [Answer]} -> json:decode(base64:decode(Answer));
             nomatch -> throw({api, iolist_to_binary([Broker, ": ", string:trim(Printed)])})
@@ -30,9 +30,8 @@ build_caller(Namespace, Directory) ->
     end.
 
 %% Returns what the command has printed, or why it has not run.
--spec run_command(iodata(), iodata()) -> binary().
-run_command(Path, Input) ->
-    {Host, Port, Token, Tls} = warren_rollout_api:describe_server(),
+-spec run_command({string(), inet:port_number(), binary(), list()}, iodata(), iodata()) -> binary().
+run_command({Host, Port, Token, Tls}, Path, Input) ->
     Address = case inet:parse_address(Host) of {ok, Parsed} -> Parsed; _ -> Host end,
     try
         {ok, Socket} = ssl:connect(Address, Port, [binary, {active, false}, {packet, http_bin} | Tls], 15000),
@@ -42,7 +41,8 @@ run_command(Path, Input) ->
             read_output(Socket, <<>>)
         after ssl:close(Socket)
         end
-    catch error:{badmatch, Reason} -> iolist_to_binary(io_lib:format("pods/exec: ~0P", [Reason, 20]))
+    catch error:{badmatch, Reason} ->
+        iolist_to_binary(["pods/exec: ", warren_rollout_api:describe_failure(Reason)])
     end.
 
 -spec upgrade_connection(ssl:sslsocket(), iodata(), binary()) -> ok.
@@ -65,8 +65,13 @@ skip_headers(Socket) ->
 
 %% The mask is zero: it protects proxies that read the bytes, and TLS leaves none.
 -spec encode_frame(binary()) -> binary().
-encode_frame(Data) when byte_size(Data) > 125, byte_size(Data) < 65536 ->
-    <<1:1, 2:7, 1:1, 126:7, (byte_size(Data)):16, 0:32, Data/binary>>.
+encode_frame(Data) ->
+    Length = case byte_size(Data) of
+                 Size when Size < 126 -> <<Size:7>>;
+                 Size when Size < 65536 -> <<126:7, Size:16>>;
+                 Size -> <<127:7, Size:64>>
+             end,
+    <<1:1, 2:7, 1:1, Length/bitstring, 0:32, Data/binary>>.
 
 -spec read_output(ssl:sslsocket(), binary()) -> binary().
 read_output(Socket, Printed) ->
@@ -78,6 +83,7 @@ read_output(Socket, Printed) ->
              end,
     case {Opcode, read_bytes(Socket, Length)} of
         {?CLOSE, _} -> Printed;
+        {2, <<_>>} -> read_output(Socket, Printed);
         {2, <<?STATUS, Status/binary>>} when Printed =:= <<>> -> Status;
         {2, <<?STATUS, _/binary>>} -> Printed;
         {2, <<_, Data/binary>>} -> read_output(Socket, <<Printed/binary, Data/binary>>);

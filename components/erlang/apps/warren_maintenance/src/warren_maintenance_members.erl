@@ -1,10 +1,12 @@
 %% Takes brokers out of the cluster before their pods go, and gives queues members on new ones.
 -module(warren_maintenance_members).
 
--export([plan_scaling/2, grow_members/1, await_assessment/2, assess_cluster/2]).
+-export([plan_scaling/2, limit_autoscaler/1, grow_members/1, await_assessment/2, assess_cluster/2]).
 
 -import(warren_maintenance_region,
-        [await/2, call_any/4, delete_object/2, fetch_object/2, log/2, name_brokers/1, refuse_if_any/3]).
+        [await/2, call_any/4, delete_object/2, fetch_object/2, is_leaving/1, log/2, name_brokers/1, note/2,
+         refuse_if_any/3]).
+-import(warren_maintenance_volumes, [has_any_volume/2, is_bound/1]).
 
 -type region() :: warren_maintenance_region:region().
 
@@ -19,21 +21,30 @@
 -spec plan_scaling(map(), region()) -> fun(() -> ok).
 plan_scaling(#{<<"spec">> := #{<<"replicas">> := Count}}, #{max_replicas := Most} = Region)
   when Count > Most ->
-    #{name := Name, accepts_loss := IsAccepted} = Region,
-    #{<<"risks">> := Risks, <<"stranded">> := Stranded} = Cluster = await_assessment(Most, Region),
-    Operation = ["scale to ", integer_to_list(Most)],
-    Accept = [" To go on and risk messages, add \"brokers/", Name, "\" to accept_loss for one update."],
-    refuse_if_any(Operation, [One || not IsAccepted, One <- Risks],
-                  ["All brokers that stay must run and be in sync, without an alarm.", Accept]),
-    refuse_if_any(Operation, [One || not IsAccepted, One <- Stranded],
-                  ["Classic queues can't move: consume and delete them, or undo the change.", Accept]),
-    fun() -> remove_brokers(Cluster, Most, Region) end;
+    case has_any_volume(Count, Region) of
+        true ->
+            Cluster = await_assessment(Most, Region),
+            check_removal(Cluster, Region),
+            fun() -> remove_brokers(Cluster, Most, Region) end;
+        false -> fun() -> ok end
+    end;
 plan_scaling(#{<<"spec">> := #{<<"replicas">> := Count}}, #{replicas := Least} = Region)
   when 0 < Count, Count < Least ->
     #{<<"running">> := Running, <<"risks">> := Risks} = Cluster = await_assessment(Count, Region),
-    %% They would join an empty first broker.
-    refuse_if_any("add brokers", [One || 2 * map_size(Running) =< Count, One <- Risks],
-                  "Get most of the present brokers running first; `warren status` says how."),
+    HasData = fun(Broker) ->
+                  Claim = fetch_object({claim, Broker}, Region),
+                  is_bound(Claim) andalso not is_leaving(Claim)
+              end,
+    {Returning, Empty} = lists:splitwith(HasData, name_brokers(Least) -- name_brokers(Count)),
+    %% An empty broker would join an empty first one. Those with data may be the missing majority.
+    IsUnsafe = Empty =/= [] andalso 2 * map_size(Running) =< Count andalso has_any_volume(Least, Region),
+    Remedy = case Returning of
+                 [] -> ["Get most of the present brokers running first, with `replicas` at ",
+                        integer_to_list(Count), "."];
+                 _ -> ["First set `replicas` to ", integer_to_list(Count + length(Returning)),
+                       ", which starts the brokers that have volumes."]
+             end,
+    refuse_if_any("add brokers", [Risk || IsUnsafe, Risk <- Risks], Remedy),
     fun() ->
         warren_maintenance_region:write_checkpoint("scale", #{count => Least, shrinks => false}, Region),
         recall_brokers(Cluster, Least, Region)
@@ -44,6 +55,37 @@ plan_scaling(#{<<"spec">> := #{<<"replicas">> := Count}}, Region) ->
         Cluster = assess_cluster(name_brokers(Count), Region),
         recall_brokers(Cluster, Count, Region),
         remove_brokers(Cluster, Count, Region)
+    end.
+
+%% `accept_loss` accepts the loss of queues and of their replicas, and never an outage.
+-spec check_removal(map(), region()) -> ok.
+check_removal(#{<<"members">> := Members, <<"risks">> := Risks, <<"stranded">> := Stranded,
+                <<"replicated">> := Replicated},
+              #{name := Name, max_replicas := Most, accepts_loss := IsAccepted} = Region) ->
+    Operation = ["scale to ", integer_to_list(Most)],
+    refuse_if_any(Operation, Risks,
+                  "All brokers that stay must run and be in sync, without an alarm. Mend that, or undo the "
+                  "change of `replicas`."),
+    Apart = [[Broker, " runs in another cluster than the brokers that stay"]
+             || #{name := Broker, process := serving} <- warren_maintenance_region:fetch_brokers(Region),
+                not lists:member(Broker, Members), not is_leaving(fetch_object({claim, Broker}, Region))],
+    refuse_if_any(Operation, Apart, "Undo the change of `replicas`, and run `warren status`."),
+    Accept = [" To go on and risk messages, add \"brokers/", Name, "\" to accept_loss for one update."],
+    refuse_if_any(Operation, [Queue || not IsAccepted, Queue <- Stranded],
+                  ["Classic queues can't move: consume and delete them, or undo the change.", Accept]),
+    refuse_if_any(Operation, [Queue || not IsAccepted, Most =:= 1, Queue <- Replicated],
+                  ["Each message would be on one disk.", Accept]).
+
+%% The engine deletes an autoscaler at the end of the update. Until then that must bring no broker back, so
+%% its limits become the declared number. If the update is undone, it gets the declared limits again.
+-spec limit_autoscaler(region()) -> ok.
+limit_autoscaler(#{replicas := Least, max_replicas := Most} = Region) ->
+    case warren_maintenance_region:send_request(get, autoscaler, none, Region) of
+        #{<<"spec">> := #{<<"minReplicas">> := Min, <<"maxReplicas">> := Max}}
+          when Least =:= Most; Min =:= Max ->
+            Patch = #{spec => #{minReplicas => Least, maxReplicas => Most}},
+            warren_maintenance_region:patch_object(autoscaler, Patch, Region);
+        _ -> ok
     end.
 
 -spec remove_brokers(map(), integer(), region()) -> ok.
@@ -60,7 +102,7 @@ remove_brokers(#{<<"members">> := Members, <<"running">> := Running, <<"risks">>
                 Arguments = [Broker, Staying, IsAccepted],
                 await(fun() -> call_any(steps, remove_broker, Arguments, Region) end, Region);
             [Why | _] ->
-                log(["NOTE: ", Broker, " stays a member of the cluster: ", Why], Region)
+                note([Broker, " stays a member of the cluster: ", Why], Region)
         end
     end,
     lists:foreach(Remove, Down ++ Up).
@@ -69,9 +111,8 @@ remove_brokers(#{<<"members">> := Members, <<"running">> := Running, <<"risks">>
 -spec recall_brokers(map(), integer(), region()) -> ok.
 recall_brokers(#{<<"members">> := Members, <<"running">> := Running}, Count, Region) ->
     Claims = [{Broker, fetch_object({claim, Broker}, Region)} || Broker <- name_brokers(Count)],
-    Marked = [Broker || {Broker, Claim} <- Claims,
-                        warren_maintenance_region:read_annotation(?FORGOTTEN, Claim) =/= <<>>],
-    Others = [Broker || {Broker, #{}} <- Claims] -- Marked,
+    Marked = [Broker || {Broker, Claim} <- Claims, is_leaving(Claim)],
+    Others = [Broker || {Broker, Claim} <- Claims, is_bound(Claim)] -- Marked,
     %% A cluster without one of these may not be the one that has the messages.
     IsProven = Others =/= [] andalso Others -- maps:keys(Running) =:= [],
     _ = [recall_broker(Broker, lists:member(Broker, Members), Count, Region)
@@ -118,7 +159,7 @@ grow_members(#{replicas := Count} = Region) ->
         _ ->
             case await_assessment(Count, Region) of
                 #{<<"unreliable">> := []} -> Repeat(grow_members, [Onto, ?GROUP_SIZE]);
-                #{<<"unreliable">> := [Why | _]} -> log(["NOTE: no queue got new members: ", Why], Region)
+                #{<<"unreliable">> := [Why | _]} -> note(["no queue got new members: ", Why], Region)
             end
     end,
     delete_object({checkpoint, "scale"}, Region).
@@ -140,6 +181,6 @@ await_assessment(Brokers, Deadline, #{now := Now, pause := Pause} = Region) ->
 assess_cluster(Brokers, Region) ->
     try #{} = call_any(steps, assess_cluster, [Brokers], Region)
     catch throw:{api, Why} ->
-        #{<<"members">> => [], <<"running">> => #{}, <<"stranded">> => [],
+        #{<<"members">> => [], <<"running">> => #{}, <<"stranded">> => [], <<"replicated">> => [],
           <<"unreliable">> => [Why], <<"risks">> => [Why]}
     end.

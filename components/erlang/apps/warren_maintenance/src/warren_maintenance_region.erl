@@ -3,20 +3,22 @@
 
 -export([fetch_object/2, delete_object/2, patch_object/3, apply_object/3, send_request/4, read_annotation/2,
          read_checkpoint/2, write_checkpoint/3, name_brokers/1, fetch_brokers/1, call_any/4,
-         await/2, retry/2, refuse_if_any/3, log/2]).
+         await/2, retry/2, refuse_if_any/3, log/2, note/2, is_leaving/1]).
 
 -export_type([region/0]).
 
 %% The target, which `maintenance.py` describes, and all that the job does to the world: `request`, `call`,
-%% `now`, `pause` and `log`. The first two throw `{api, Reason}`.
+%% `now`, `pause`, `log` and `warn`. The first two throw `{api, Reason}`. `pod` names the job's own pod.
 -type region() :: #{atom() => term()}.
 
--type object() :: set | cookie | pods | {pod | claim | checkpoint, iodata()}.
--type method() :: get | delete | merge | apply.
+-type object() :: set | trial | autoscaler | cookie | pods | jobs | {pod | claim | checkpoint, iodata()}.
+-type method() :: get | delete | merge | apply | dry_run.
 
 %% Seconds without any progress, and without an answer. An upgrade of the Kubernetes API may take minutes.
 -define(STALLED, 1800).
 -define(SILENT, 300).
+%% Seconds after which the user is told of a wait.
+-define(NOTICEABLE, 15).
 
 -spec fetch_object(object(), region()) -> map() | none.
 fetch_object(Object, Region) -> require_success(get, Object, none, Region).
@@ -53,21 +55,31 @@ send_request(Method, Object, Body, #{request := Request, namespace := Namespace}
             get -> {get, "", none};
             delete -> {delete, "", {"application/json", Json}};
             merge -> {patch, "", {"application/merge-patch+json", Json}};
+            dry_run -> {patch, "?fieldManager=warren&dryRun=All", {"application/apply-patch+yaml", Json}};
             apply -> {patch, "?fieldManager=warren&force=true", {"application/apply-patch+yaml", Json}}
         end,
-    Group = case Object of set -> "/apis/apps"; _ -> "/api" end,
-    Path = [Group, "/v1/namespaces/", Namespace, "/", locate_object(Object), Query],
-    retry(fun() -> read_answer(Request(Verb, Path, Content)) end, Region).
+    Group = case Object of
+                _ when Object =:= set; Object =:= trial -> "/apis/apps/v1";
+                autoscaler -> "/apis/autoscaling/v2";
+                _ -> "/api/v1"
+            end,
+    Path = [Group, "/namespaces/", Namespace, "/", locate_object(Object), Query],
+    retry(fun() -> read_answer(Method, Request(Verb, Path, Content)) end, Region).
 
--spec read_answer({integer(), binary()}) -> map() | none | {refused, binary()}.
-read_answer({404, _}) -> none;
-read_answer({Code, Body}) when Code < 300 -> #{} = json:decode(Body);
-read_answer({Code, <<"{", _/binary>> = Body}) when Code =:= 400; Code =:= 403; Code =:= 422 ->
+-spec read_answer(method(), {integer(), binary()}) -> map() | none | {refused, binary()}.
+read_answer(_, {404, _}) -> none;
+read_answer(_, {Code, Body}) when Code < 300 -> #{} = json:decode(Body);
+read_answer(Method, {Code, <<"{", _/binary>> = Body})
+  when Code =:= 400; Code =:= 403; Code =:= 422; Code =:= 409, Method =:= delete ->
     {refused, maps:get(<<"message">>, json:decode(Body))};
-read_answer(Other) -> throw({api, Other}).
+read_answer(_, Other) -> throw({api, Other}).
 
 -spec locate_object(object()) -> iodata().
 locate_object(set) -> "statefulsets/rabbitmq";
+locate_object(trial) -> "statefulsets/rabbitmq-dry-run";
+locate_object(autoscaler) -> "horizontalpodautoscalers/rabbitmq";
+locate_object(jobs) ->
+    "pods?labelSelector=app.kubernetes.io/component%3Dmaintenance,app.kubernetes.io/name%3Drabbitmq";
 locate_object(cookie) -> "secrets/rabbitmq-cookie";
 locate_object(pods) -> "pods?labelSelector=app.kubernetes.io/component%3Dbroker";
 locate_object({pod, Broker}) -> ["pods/", Broker];
@@ -77,6 +89,10 @@ locate_object({checkpoint, Name}) -> ["configmaps/warren-unfinished-", Name].
 -spec read_annotation(binary(), map() | none) -> binary().
 read_annotation(Key, #{<<"metadata">> := #{<<"annotations">> := All}}) -> maps:get(Key, All, <<>>);
 read_annotation(_, _) -> <<>>.
+
+%% Returns whether a claim's broker has left the cluster, or has begun to.
+-spec is_leaving(map() | none) -> boolean().
+is_leaving(Claim) -> read_annotation(<<"warren/forgotten">>, Claim) =/= <<>>.
 
 %% Checkpoints have the format of the commands' (`warren/brokers/checkpoints.py`).
 -spec read_checkpoint(string(), region()) -> map() | none.
@@ -111,7 +127,10 @@ fetch_brokers(#{now := Now} = Region) ->
 -spec call_any(atom(), atom(), list(), region()) -> term().
 call_any(Module, Function, Arguments, #{call := Call, max_replicas := Most} = Region) ->
     Serving = [Name || #{name := Name, process := serving} <- fetch_brokers(Region)],
-    case [Name || Name <- Serving, lists:member(Name, name_brokers(Most))] of
+    %% The pod of a broker that has just left is still ready.
+    {Left, Others} =
+        lists:partition(fun(Name) -> is_leaving(fetch_object({claim, Name}, Region)) end, Serving),
+    case [Name || Name <- Others ++ Left, lists:member(Name, name_brokers(Most))] of
         [Broker | _] -> Call(Broker, Module, Function, Arguments);
         [] -> throw({api, <<"no broker is ready">>})
     end.
@@ -133,7 +152,8 @@ retry(Request, Region) ->
                   try {done, Request()}
                   catch
                       throw:{api, <<Text/binary>>} -> {pending, Text};
-                      throw:{api, Reason} -> {pending, io_lib:format("Kubernetes: ~0P", [Reason, 40])}
+                      throw:{api, Reason} ->
+                          {pending, ["Kubernetes: ", warren_rollout_api:describe_failure(Reason)]}
                   end
               end,
     repeat_attempt(Attempt, ?SILENT, #{}, Region).
@@ -148,8 +168,19 @@ repeat_attempt(Attempt, Seconds, Seen, #{now := Now, pause := Pause} = Region) -
             _ = Now() - lists:max(maps:values(Times)) < Seconds
                 orelse throw({failed, ["no progress for ", integer_to_list(Seconds), " s: ", Text,
                                        ". Mend that, and run `up` again to continue."]}),
+            Next = warn_once(Text, Times, Region),
             Pause(),
-            repeat_attempt(Attempt, Seconds, Times, Region)
+            repeat_attempt(Attempt, Seconds, Next, Region)
+    end.
+
+-spec warn_once(iodata(), map(), region()) -> map().
+warn_once(Text, Times, #{now := Now, warn := Warn}) ->
+    #{Text := Since} = Times,
+    case Now() - Since >= ?NOTICEABLE andalso not is_map_key({warned, Text}, Times) of
+        true ->
+            Warn('Waiting', Text),
+            Times#{{warned, Text} => Since};
+        false -> Times
     end.
 
 -spec refuse_if_any(iodata(), [iodata()], iodata()) -> ok.
@@ -164,3 +195,8 @@ join_reasons(Reasons) -> lists:join("; ", Reasons).
 
 -spec log(iodata(), region()) -> ok.
 log(Text, #{log := Log}) -> Log(Text).
+
+-spec note(iodata(), region()) -> ok.
+note(Text, #{warn := Warn} = Region) ->
+    log(["NOTE: ", Text], Region),
+    Warn('Note', Text).

@@ -1,9 +1,10 @@
 %% Grows the brokers' volumes one by one. It asks no broker first: a full disk may be why they grow.
+%% Replaces the claims that have never got a volume.
 -module(warren_maintenance_volumes).
 
--export([grow_volumes/2, parse_quantity/1]).
+-export([grow_volumes/2, replace_unbound_claims/1, has_any_volume/2, is_bound/1, parse_quantity/1]).
 
--import(warren_maintenance_region, [fetch_object/2, log/2]).
+-import(warren_maintenance_region, [fetch_object/2, log/2, name_brokers/1, note/2]).
 
 -type region() :: warren_maintenance_region:region().
 
@@ -16,7 +17,7 @@ grow_volumes(#{<<"spec">> := #{<<"replicas">> := Count}} = Set,
     Declared = warren_maintenance_region:read_annotation(<<"warren.dev/storage">>, Set),
     IsChange = not lists:member(hd(binary:split(Declared, <<",">>)), [Size, <<>>]),
     _ = [grow_volume(Broker, IsChange, Region)
-         || Broker <- warren_maintenance_region:name_brokers(min(Count, Most)),
+         || Broker <- name_brokers(min(Count, Most)),
             is_smaller(fetch_object({claim, Broker}, Region), Size)],
     ok.
 
@@ -31,7 +32,7 @@ grow_volume(Broker, IsChange, #{storage := Size, region := Name} = Region) ->
                             "can't expand, replace each of three or more brokers by `warren forget --region ",
                             Name, " BROKER`: new volumes get the new size. Then run `up` again."]});
         {refused, Why} ->
-            log(["NOTE: the volume of ", Broker, " stays below ", Size, ": ", Why], Region);
+            note(["the volume of ", Broker, " stays below ", Size, ": ", Why], Region);
         _ ->
             warren_maintenance_region:await(fun() -> follow_resize(Broker, Region) end, Region)
     end.
@@ -50,8 +51,15 @@ follow_resize(Broker, #{storage := Size, namespace := Namespace} = Region) ->
             throw({failed, ["the storage driver refuses ", Size, " (kubectl -n ", Namespace,
                             " describe pvc data-", Broker, "). Correct `storage`, and run `up` again."]});
         {_, _, [Since]} -> follow_file_system(Broker, Since, Region);
-        _ -> [["the volume of ", Broker, " grows to ", Size]]
+        _ -> [["the volume of ", Broker, " grows to ", Size, explain_resize(Claim, Region)]]
     end.
+
+%% A cloud may refuse for hours, as after an earlier change of the same disk. The earliest Event is quoted,
+%% since each has another request's ID, and a new text counts as progress.
+-spec explain_resize(map(), region()) -> iodata().
+explain_resize(Claim, #{namespace := Namespace, request := Request}) ->
+    Events = lists:reverse(warren_rollout_events:list_events(Claim, Namespace, Request)),
+    lists:sublist([[": ", Message] || {<<"VolumeResizeFailed">>, Message} <- Events], 1).
 
 -spec follow_file_system(binary(), integer(), region()) -> [iodata()].
 follow_file_system(Broker, Since, #{now := Now} = Region) ->
@@ -65,7 +73,7 @@ follow_file_system(Broker, Since, #{now := Now} = Region) ->
             [["the file system of ", Broker, " grows"]
              | [Why || IsDue, Why <- remount_volume(Own, [Name || #{name := Name} <- Others], Region)]];
         #{why := Why} ->
-            log(["NOTE: the file system of ", Broker, " grows when the broker starts; ", Why], Region),
+            note(["the file system of ", Broker, " grows when the broker starts; ", Why], Region),
             []
     end.
 
@@ -77,6 +85,43 @@ remount_volume(#{name := Name, process := Process}, Others, Region) ->
             warren_maintenance_region:delete_object({pod, Name}, Region),
             [[Name, " restarts for a new mount"]]
     end.
+
+%% A claim keeps the class and size that it was created with. The StatefulSet creates a missing one anew.
+-spec replace_unbound_claims(region()) -> ok.
+replace_unbound_claims(#{max_replicas := Most} = Region) ->
+    #{<<"spec">> := #{<<"volumeClaimTemplates">> := [#{<<"spec">> := Wanted} | _]}} =
+        fetch_object(set, Region),
+    _ = [warren_maintenance_region:retry(fun() -> replace_unbound_claim(Broker, Wanted, Region) end, Region)
+         || Broker <- name_brokers(Most)],
+    ok.
+
+-spec replace_unbound_claim(binary(), map(), region()) -> ok.
+replace_unbound_claim(Broker, Wanted, Region) ->
+    Keys = [<<"storageClassName">>, <<"resources">>],
+    maybe
+        #{<<"metadata">> := Metadata, <<"spec">> := Spec} = Claim ?= fetch_object({claim, Broker}, Region),
+        false ?= is_bound(Claim),
+        true ?= maps:with(Keys, Spec) =/= maps:with(Keys, Wanted),
+        log(["replacing the claim of ", Broker, ", which has never had a volume"], Region),
+        %% Kubernetes refuses if the claim has been bound since it was read.
+        Options = #{preconditions => maps:with([<<"uid">>, <<"resourceVersion">>], Metadata)},
+        case warren_maintenance_region:send_request(delete, {claim, Broker}, Options, Region) of
+            {refused, Why} -> throw({api, Why});
+            _ -> warren_maintenance_region:delete_object({pod, Broker}, Region)
+        end
+    else _ -> ok
+    end.
+
+%% Brokers without any volume have never run.
+-spec has_any_volume(non_neg_integer(), region()) -> boolean().
+has_any_volume(Count, Region) ->
+    lists:any(fun(Broker) -> is_bound(fetch_object({claim, Broker}, Region)) end, name_brokers(Count)).
+
+%% A claim that a person has pointed at a volume or a snapshot counts as bound.
+-spec is_bound(map() | none) -> boolean().
+is_bound(#{<<"spec">> := Spec, <<"status">> := #{<<"phase">> := <<"Pending">>}}) ->
+    maps:with([<<"volumeName">>, <<"selector">>, <<"dataSource">>, <<"dataSourceRef">>], Spec) =/= #{};
+is_bound(Claim) -> Claim =/= none.
 
 %% A claim without a volume can't be changed.
 -spec is_smaller(map() | none, binary()) -> boolean().

@@ -3,21 +3,13 @@
 -include_lib("eunit/include/eunit.hrl").
 
 -import(warren_maintenance_fake,
-        [change/2, create_region/1, describe_region/0, list_changes/0, run_update/1]).
+        [assert_refused/2, change/2, create_region/1, describe_region/0, kill_update/2, list_changes/0,
+         list_changes/1, run_update/1]).
 
 -define(LARGER, #{storage => <<"2Gi">>}).
 -define(CLAIM(Number), <<"persistentvolumeclaims/data-rabbitmq-", Number>>).
 
-list_changes(Kind) -> [What || {One, What} <- list_changes(), One =:= Kind].
-
 list_restarts() -> [Digit || <<"pods/rabbitmq-", Digit>> <- list_changes(delete)].
-
-assert_refused(Target, Text) -> ?assertNotEqual(nomatch, string:find(run_update(Target), Text)).
-
-kill_update(Target, At) ->
-    put(killed_at, At),
-    ?assertExit(killed, run_update(Target)),
-    put(killed_at, none).
 
 an_update_that_is_killed_before_any_change_is_finished_by_the_next_test() ->
     [begin
@@ -58,7 +50,14 @@ a_class_that_cannot_expand_fails_only_the_update_that_asks_for_it_test() ->
     put(resize, never),
     assert_refused(?LARGER, "allowVolumeExpansion"),
     change(<<"statefulsets/rabbitmq">>, #{metadata => #{annotations => #{'warren.dev/storage' => '2Gi'}}}),
-    ?assertEqual(ok, run_update(?LARGER)).
+    ?assertEqual(ok, run_update(?LARGER)),
+    ?assertMatch([{'Note', <<"the volume of rabbitmq-2 stays below 2Gi", _/binary>>} | _], get(warnings)).
+
+a_volume_that_the_cloud_does_not_grow_is_reported_once_with_the_reason_test() ->
+    create_region(3),
+    put(resize, later),
+    assert_refused(?LARGER, "wait six hours"),
+    ?assertEqual([{'Waiting', <<"the volume of rabbitmq-0 grows to 2Gi: wait six hours">>}], get(warnings)).
 
 unsafe_scaling_is_refused_before_any_change_test() ->
     [begin
