@@ -42,7 +42,7 @@ from warren.components.state.namespaces import claim_estate_namespaces
 from warren.components.state.resources import ESTATE
 from warren.components.topology.declared import DECLARED
 from warren.components.topology.given_passwords import check_passwords
-from warren.components.types import EstateKeywords
+from warren.components.types import EstateKeywords, Input
 
 __all__ = ["Estate", "EstateArgs", "build_context"]
 
@@ -98,7 +98,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         logins: Secrets | None = None,
         external_passwords: Secrets | None = None,
         external_certificates: Secrets | None = None,
-        backup_password: pulumi.Input[str] | None = None,
+        backup_password: Input[str] | None = None,
         **arguments: Unpack[EstateKeywords],
     ) -> None:
         """Creates all regions.
@@ -187,7 +187,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         get_internals(roles).clusters.update({name: self.regions[name] for name in dr.candidates})
         return roles
 
-    def exports(self) -> dict[str, pulumi.Input[Any]]:
+    def exports(self) -> dict[str, Input[Any]]:
         """Returns the outputs to export, by their names; all passwords are secret.
 
         `users` also has the primary's operators, for programs from before each region had different ones.

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Unpack
 
-import pulumi
-
 from warren.components.links.external_login import ExternalLogin
 from warren.components.settings.keywords.broker_url import split_broker_url
 from warren.components.settings.keywords.validation import (
@@ -15,7 +13,7 @@ from warren.components.settings.keywords.validation import (
 from warren.components.settings.models.arguments import ExternalBrokerArguments
 from warren.components.settings.validation.model import Model
 from warren.components.shared.internals import HasInternals
-from warren.components.types import ExternalBrokerKeywords
+from warren.components.types import ExternalBrokerKeywords, Input
 
 
 class ExternalBroker(HasInternals[ExternalLogin]):
@@ -36,9 +34,9 @@ class ExternalBroker(HasInternals[ExternalLogin]):
         self,
         name: str,
         *,
-        url: pulumi.Input[str] | None = None,
-        password: pulumi.Input[str] | None = None,
-        client_certificate: pulumi.Input[str] | None = None,
+        url: Input[str] | None = None,
+        password: Input[str] | None = None,
+        client_certificate: Input[str] | None = None,
         **arguments: Unpack[ExternalBrokerKeywords],
     ) -> None:
         """Validates the address and the login.

@@ -26,7 +26,7 @@ from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.shared.internals import get_internals
 from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.state.claims import get_declarations
-from warren.components.types import MonitoringKeywords
+from warren.components.types import Input, MonitoringKeywords
 from warren.components.virtual_host import VirtualHost
 
 
@@ -63,7 +63,7 @@ class Monitoring(pulumi.ComponentResource):
         cluster: RabbitMQCluster,
         vhosts: Sequence[VirtualHost] | None = None,
         links: Sequence[Link] | None = None,
-        receiver_secrets: Mapping[str, pulumi.Input[str]] | None = None,
+        receiver_secrets: Mapping[str, Input[str]] | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[MonitoringKeywords],
     ) -> None:

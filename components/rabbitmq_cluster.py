@@ -25,7 +25,7 @@ from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.internals import get_internals
 from warren.components.state.resources import CLUSTER, REGION
-from warren.components.types import RabbitMQClusterKeywords
+from warren.components.types import Input, RabbitMQClusterKeywords
 
 
 class RabbitMQCluster(RegionComponent):
@@ -73,8 +73,8 @@ class RabbitMQCluster(RegionComponent):
         kubernetes: ManagedCluster | None = None,
         authority: CertificateAuthority | None = None,
         failover: Failover | None = None,
-        logins: Mapping[str, pulumi.Input[str]] | None = None,
-        backup_password: pulumi.Input[str] | None = None,
+        logins: Mapping[str, Input[str]] | None = None,
+        backup_password: Input[str] | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[RabbitMQClusterKeywords],
     ) -> None:

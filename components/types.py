@@ -3,10 +3,15 @@
 
 # fmt: off
 
-from collections.abc import Mapping, Sequence
-from typing import Literal, Required, TypedDict
+from collections.abc import Awaitable, Mapping, Sequence
+from typing import Literal, Required, TypeAlias, TypedDict, TypeVar
 
-from pulumi import Input
+from pulumi import Output
+
+_T = TypeVar("_T")
+
+Input: TypeAlias = _T | Awaitable[_T] | Output[_T]
+"""The same type as `pulumi.Input`, whose forward reference `typing.get_type_hints` can't resolve."""
 
 
 class AdvertiseArgs(TypedDict, total=False):

@@ -16,7 +16,7 @@ from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.internals import HasInternals, get_internals
 from warren.components.state.identity import claim_identity
-from warren.components.types import VirtualHostKeywords
+from warren.components.types import Input, VirtualHostKeywords
 from warren.components.vhosts.definitions import VhostDefinitions
 
 _TYPE = "warren:index:VirtualHost"
@@ -49,7 +49,7 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
         name: str,
         *,
         clusters: Sequence[RabbitMQCluster | ClusterReference],
-        passwords: Mapping[str, pulumi.Input[str]] | None = None,
+        passwords: Mapping[str, Input[str]] | None = None,
         users_from: Mapping[str, VirtualHost] | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[VirtualHostKeywords],

@@ -21,6 +21,7 @@ from warren.components.settings.models.broker.service import Service
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import apply_nested
 from warren.components.shared.internals import HasInternals
+from warren.components.types import Input
 
 FORMAT = 1
 
@@ -45,7 +46,7 @@ class ClusterFacts:
     broker: Broker
     candidates: Sequence[str] = ()
 
-    def encode(self) -> pulumi.Input[str]:
+    def encode(self) -> Input[str]:
         """Returns the facts as JSON. A reference has only texts, which every language passes on intact."""
         without_service = self.broker.model_copy(update={"service": Service()})
         return apply_nested(self._encode_with, without_service)
@@ -72,7 +73,7 @@ class ClusterHandle:
     def __init__(
         self,
         name: str,
-        reference: pulumi.Input[Mapping[str, Any]],
+        reference: Input[Mapping[str, Any]],
         provider: pulumi.ProviderResource | None,
     ) -> None:
         self.name, self.provider = name, provider
@@ -142,7 +143,7 @@ class ClusterReference(HasInternals[ClusterHandle]):
     def __init__(
         self,
         name: str,
-        reference: pulumi.Input[Mapping[str, Any]],
+        reference: Input[Mapping[str, Any]],
         *,
         provider: pulumi.ProviderResource | None = None,
     ) -> None:

@@ -22,6 +22,7 @@ from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.shared.context import Context
 from warren.components.shared.providers import find_provider_in_options
+from warren.components.types import Input
 
 STACK_FILE_NAME = "estate"
 """The name of the estate that a stack file makes."""
@@ -39,7 +40,7 @@ _MAPS_OF_SECRETS = (
 _OBJECTS = (*_MAPS_OF_SECRETS, "backup_password", "authority", "providers")
 """The arguments that are not keys of a stack file."""
 
-Secrets = Mapping[str, pulumi.Input[str]]
+Secrets = Mapping[str, Input[str]]
 Providers = Mapping[str, pulumi.ProviderResource]
 
 

@@ -120,7 +120,7 @@ def _convert_annotation(text: str) -> Json:
     # A link that follows the primary needs all members' objects.
     text = text.removesuffix(" | ExternalBroker").removesuffix(" | Failover")
     outer, inner = re.fullmatch(r"([^\[]+)(?:\[(.*)\])?", text).groups()  # pyright: ignore[reportOptionalMemberAccess]
-    if outer in ("pulumi.Input", "pulumi.Output"):
+    if outer in ("Input", "pulumi.Input", "pulumi.Output"):
         return _convert_annotation(inner)
     if outer == "Sequence":
         return _list_of(_convert_annotation(inner.removesuffix(" | ClusterReference")))

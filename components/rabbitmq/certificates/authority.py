@@ -24,7 +24,7 @@ from warren.components.state.authorities import read_common_name
 from warren.components.state.failover import get_outage
 from warren.components.state.identity import Identity, claim_identity, wants_safeguard
 from warren.components.state.resources import AUTHORITY, OWN_AUTHORITY, ROOT_CERTIFICATE
-from warren.components.types import CertificateAuthorityKeywords
+from warren.components.types import CertificateAuthorityKeywords, Input
 
 
 @dataclass(frozen=True)
@@ -66,7 +66,7 @@ class CertificateAuthority(pulumi.ComponentResource):
         args: CertificateAuthorityArgs | None = None,
         opts: pulumi.ResourceOptions | None = None,
         *,
-        private_key: pulumi.Input[str] | None = None,
+        private_key: Input[str] | None = None,
         **arguments: Unpack[CertificateAuthorityKeywords],
     ) -> None:
         """Creates a CA, or uses yours.

@@ -14,7 +14,8 @@ from warren.components import types
 @pytest.mark.parametrize("name", [*CLASSES, *VALUES])
 def test_type_hints_resolve_at_run_time(name):
     component = import_component(name)
-    get_type_hints(component)
+    # get_type_hints(component) would include those of pulumi.Resource, which the SDK leaves unresolvable.
+    assert inspect.get_annotations(component, eval_str=True)
     (keywords,) = get_type_hints(component.__init__)["arguments"].__args__
     assert get_type_hints(keywords).keys() == component._ARGUMENTS.model_fields.keys()
 
