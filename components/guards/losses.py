@@ -169,7 +169,9 @@ def _find_region_loss(
 def _find_broker_losses(
     key: ResourceKey, deployed: DeployedResources, planned: _Plan
 ) -> Iterator[Loss]:
-    region, outputs, new = key.name, deployed[key], planned[key]
+    region = key.name
+    outputs = deployed[key]
+    new = planned[key]
     current, wanted = _compare_broker_counts(key, deployed, planned)
     # Only the Job can tell whether the brokers of an unfinished rollout have anything to lose.
     if wanted == 1 and current > 1 and not is_rollout_unfinished(region):

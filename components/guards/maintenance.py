@@ -91,7 +91,8 @@ class _DeployedBrokers:
     stateful_set: Mapping[str, Any]
 
     def differs_from(self, settings: Broker, storage_class: pulumi.Input[str] | None) -> bool:
-        count, cookie = self._read_spec("replicas"), self._read_annotation(COOKIE_ANNOTATION)
+        count = self._read_spec("replicas")
+        cookie = self._read_annotation(COOKIE_ANNOTATION)
         scaler = read_property(read_broker_part(AUTOSCALER, self.name), "spec")
         least, most = (
             read_property(scaler, key) or count for key in ("minReplicas", "maxReplicas")

@@ -76,7 +76,8 @@ class ClusterHandle:
         reference: Input[Mapping[str, Any]],
         provider: pulumi.ProviderResource | None,
     ) -> None:
-        self.name, self.provider = name, provider
+        self.name = name
+        self.provider = provider
         self.entries = reference
         self.resource: pulumi.Resource | None = None  # the cluster, if it is of this program
         self.parts: Sequence[pulumi.Resource] = ()  # its children, without those that a caller adds
@@ -114,7 +115,8 @@ class ClusterHandle:
         try:
             if facts["format"] == FORMAT:
                 broker = Broker.model_validate(facts["broker"])
-                context, candidates = Context(**facts["context"]), facts.get("candidates", ())
+                context = Context(**facts["context"])
+                candidates = facts.get("candidates", ())
                 return ClusterFacts(context, facts["region"], facts["failover"], broker, candidates)
         except ValidationError:
             pass  # a setting that only a later release has
