@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, ClassVar, NamedTuple, Unpack, cast
+from typing import ClassVar, NamedTuple, Unpack
 
 import pulumi
 import pulumi_kubernetes as kubernetes
-from pulumi_aws import ec2, eks, get_caller_identity_output, get_region_output, iam
+from pulumi_aws import ec2, eks
 
+from warren.components.clouds.aws.cluster_arguments import parse_aws_arguments
 from warren.components.clouds.aws.control_plane import AwsControlPlane, AwsControlPlaneArgs
 from warren.components.clouds.aws.existing_network import AwsExistingVpc, AwsExistingVpcArgs
 from warren.components.clouds.aws.identity import AwsIdentity, AwsIdentityArgs
@@ -24,9 +25,8 @@ from warren.components.clouds.clusters.given_provider import (
 from warren.components.clouds.clusters.keywords import (
     build_cluster_context,
     inherit_protection,
-    parse_cluster_arguments,
 )
-from warren.components.clouds.clusters.lookups import Ask, Lookups
+from warren.components.clouds.clusters.lookups import Lookups
 from warren.components.clouds.clusters.readers import PREVIEWERS, READERS, Readers
 from warren.components.guards.objects import build_object_options
 from warren.components.settings.keywords.providers import refuse_provider_outputs
@@ -137,7 +137,7 @@ class Cluster(ManagedCluster):
         refuse_provider_outputs(self._CLASS_NAME, name, opts)
         given = find_provider_in_options(opts, PACKAGE)
         self._lookups = Lookups("warren:aws:Cluster", name)
-        parsed = _parse_arguments(
+        parsed = parse_aws_arguments(
             name, arguments, pulumi.InvokeOutputOptions(provider=given), self._ask
         )
         parsed = inherit_protection(parsed, opts)
@@ -363,28 +363,6 @@ class Cluster(ManagedCluster):
         )
         self._connect_cluster(context, cluster.kubeconfig, [*cluster.access, *nodes.ready], readers)
         return egress
-
-
-def _parse_arguments(
-    name: str, arguments: Mapping[str, Any], lookup: pulumi.InvokeOutputOptions, ask: Ask
-) -> AwsClusterArguments:
-    def look_up_admin() -> pulumi.Output[str]:
-        # The caller's own ARN names a session, and lacks the role's path.
-        caller = get_caller_identity_output(opts=lookup).arn.apply(
-            lambda arn: arn or pulumi.UNKNOWN
-        )
-        return iam.get_session_context_output(
-            arn=cast("pulumi.Output[str]", caller), opts=lookup
-        ).issuer_arn
-
-    lookups = {
-        "account": lambda: get_caller_identity_output(opts=lookup).account_id,
-        "region": lambda: get_region_output(opts=lookup).region,
-        "admins": look_up_admin,
-    }
-    return parse_cluster_arguments(
-        "aws.Cluster", name, AwsClusterArguments, arguments, lookups, ask, lists=["admins"]
-    )
 
 
 def _describe_network(arguments: AwsClusterArguments) -> AwsExistingNetwork | None:

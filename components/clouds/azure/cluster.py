@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from functools import partial
-from typing import Any, ClassVar, Unpack
+from typing import ClassVar, Unpack
 
 import pulumi
 import pulumi_kubernetes as kubernetes
-from pulumi_azure_native import authorization, containerservice, resources
+from pulumi_azure_native import containerservice, resources
 
+from warren.components.clouds.azure.cluster_arguments import parse_azure_arguments
 from warren.components.clouds.azure.control_plane import AzureControlPlane, AzureControlPlaneArgs
 from warren.components.clouds.azure.existing_network import AzureExistingVnet, AzureExistingVnetArgs
 from warren.components.clouds.azure.identity import AzureIdentity, AzureIdentityArgs
@@ -25,15 +25,13 @@ from warren.components.clouds.azure.parts import AksParts
 from warren.components.clouds.azure.provider import PACKAGE, use_callers_provider
 from warren.components.clouds.clusters.cluster_base import ManagedCluster, join_ranges
 from warren.components.clouds.clusters.given_provider import (
-    read_provider_setting,
     read_provider_settings,
 )
 from warren.components.clouds.clusters.keywords import (
     build_cluster_context,
     inherit_protection,
-    parse_cluster_arguments,
 )
-from warren.components.clouds.clusters.lookups import Ask, Lookups
+from warren.components.clouds.clusters.lookups import Lookups
 from warren.components.clouds.clusters.readers import Readers
 from warren.components.guards.objects import build_object_options
 from warren.components.settings.keywords.providers import refuse_provider_outputs
@@ -139,7 +137,7 @@ class Cluster(ManagedCluster):
         refuse_provider_outputs(self._CLASS_NAME, name, opts)
         given = find_provider_in_options(opts, PACKAGE)
         self._lookups = Lookups("warren:azure:Cluster", name)
-        parsed = _parse_arguments(name, arguments, given, self._ask)
+        parsed = parse_azure_arguments(name, arguments, given, self._ask)
         parsed = inherit_protection(parsed, opts)
         super().__init__("warren:azure:Cluster", name, None, build_object_options(opts))
         api = parsed.api or Api.model_construct(public=False, authorized=[])
@@ -360,30 +358,6 @@ class Cluster(ManagedCluster):
             Readers("Group", settings.readers, settings.previewers),
         )
         return egress
-
-
-def _parse_arguments(
-    name: str, arguments: Mapping[str, Any], given: pulumi.ProviderResource | None, ask: Ask
-) -> AzureClusterArguments:
-    def look_up(key: str) -> pulumi.Output[str]:
-        client = authorization.get_client_config_output(
-            opts=pulumi.InvokeOutputOptions(provider=given)
-        )
-        return client.apply(lambda known: (getattr(known, key) or "").lower())
-
-    def read_location(provider: pulumi.ProviderResource) -> pulumi.Output[str]:
-        # A provider also takes the display name, such as "West Europe".
-        location = read_provider_setting(provider, "location")
-        return location.apply(lambda known: (known or "").replace(" ", "").lower())
-
-    lookups = {
-        "subscription": partial(look_up, "subscription_id"),
-        "tenant": partial(look_up, "tenant_id"),
-        "location": partial(read_location, given) if given else None,
-    }
-    return parse_cluster_arguments(
-        "azure.Cluster", name, AzureClusterArguments, arguments, lookups, ask
-    )
 
 
 def _describe_network(arguments: AzureClusterArguments) -> AzureExistingNetwork | None:
