@@ -139,7 +139,9 @@ class Broker:
     def run_commands(self, script: str, stdin="") -> str:
         """Runs a shell script in which `rabbitmqctl` reaches this broker, and returns its output."""
         variables = (f"RABBITMQ_NODENAME={self.node}", f"ERL_EPMD_PORT={self._epmd}")
-        command = build_command(self.directory, *variables, "sh", "-ec", script)
+        # As in a pod, or a broker with the deployed `net_ticktime` drops a command that waits.
+        ticks = "RABBITMQ_CTL_ERL_ARGS=-kernel net_tickintensity 60"
+        command = build_command(self.directory, *variables, ticks, "sh", "-ec", script)
         return subprocess.check_output(command, input=stdin, text=True, timeout=SECONDS)
 
     def read_log(self) -> str:
