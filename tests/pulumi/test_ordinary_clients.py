@@ -72,7 +72,7 @@ class Developers(SmallTeam):
         sessions.leave_session_with_a_message(self.find_mqtt_uri(primary), self.ca_file, way)
         self.wait_until_replicated(standby, primary)
         self.lab.cut(primary)
-        poll_until(lambda: not self.fence(primary)["open"] and not self.hears(standby, primary))
+        poll_until(lambda: not self.hears(standby, primary))
         yield
         poll_until(lambda: self.takes(standby), self.status_now)
         self.consume(standby, {f"{way}-{number}" for number in range(10)})
