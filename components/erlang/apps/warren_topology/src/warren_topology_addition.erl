@@ -29,11 +29,16 @@ run(Client, #{<<"id">> := Id} = Owner, Own, Pause) ->
     Before = claim(Client, Owner, Claim, Now),
     lists:foreach(fun(Vhost) -> delete_vhost(Client, Vhost, Before) end,
                   maps:get(<<"force_destroy">>, Owner, [])),
+    Probes = maps:get(<<"awaited">>, Owner, []),
+    ReadLinks = fun() -> [warren_topology_http:read(Client, Path, none)
+                          || Probes =/= [], {<<"parameters">>, Path} <- maps:get(claimed, Claim)]
+                end,
+    LinksBefore = ReadLinks(),
     Kept = apply_until_stable(Client, Owner, Own, Before, Pause, ?PASSES),
     Applied = maps:with([<<"serial">>, <<"regions">>], maps:get(<<"revision">>, Owner, #{})),
     Record = add_revision(Claim#{known => lists:usort(Now ++ Kept)}, Owner, Applied),
     warren_topology_owners:write(Client, Id, Record),
-    warren_topology_link_states:await_running(Client, maps:get(<<"awaited">>, Owner, [])).
+    warren_topology_link_states:await_running(Client, Probes, ReadLinks() =/= LinksBefore).
 
 %% Applied: the fields of the last revision that a job has finished here.
 -spec add_revision(map(), owner(), Applied :: map()) -> map().

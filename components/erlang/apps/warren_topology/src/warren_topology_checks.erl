@@ -27,7 +27,7 @@ check_queue(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Queue) ->
                 Actual ->
                     is_legacy_outbound_queue(Name, Actual, Wanted)
                         orelse fail_on_arguments(Vhost, Name, Actual, Wanted),
-                    warren_topology_log:info(
+                    warren_topology_log:note(
                       "KEPT queue ~ts in vhost ~ts, which was made before such queues had one "
                       "consumer at a time: after a short cut of its link, messages may come to the "
                       "copy behind newer ones. docs/replay.md says how it is made anew.", [Name, Vhost])
@@ -81,7 +81,7 @@ check_exchange(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Exchange) -
 -spec warn_of_differences(string(), object(), object(), [binary()]) -> ok.
 warn_of_differences(Kind, Live, #{<<"vhost">> := Vhost, <<"name">> := Name} = Declared, Keys) ->
     lists:foreach(fun({Key, Actual, Wanted}) ->
-                          warren_topology_log:info(
+                          warren_topology_log:note(
                             "NOTE: ~s ~ts in vhost ~ts has ~ts: ~s, and ~s is declared. An existing ~s can't "
                             "change that. Declare it as it is, or delete it by hand when nobody needs it and "
                             "run up again.", [Kind, Name, Vhost, Key, Actual, Wanted, Kind])

@@ -112,7 +112,7 @@ await_close(Name, {Process, Monitor}, Deadline) ->
 
 -spec log_hanging(binary(), binary()) -> ok.
 log_hanging(Name, Node) ->
-    warren_topology_log:info(
+    warren_topology_log:note(
       "NOTE: connection ~ts with revoked rights hangs as it ends. Its client is out; "
       "messages that it had not acknowledged may stay with it until node ~ts restarts.",
       [Name, Node]).

@@ -97,7 +97,7 @@ finish_drains(Client, Drains, Now, Pause) ->
 -spec await_drains(client(), [item()], non_neg_integer(), non_neg_integer()) -> [item()].
 await_drains(_, [], _, _) -> [];
 await_drains(_, Drains, _, 0) ->
-    warren_topology_log:info("NOTE: a shovel has a new outbound queue, and its backlog is still moving "
+    warren_topology_log:note("NOTE: a shovel has a new outbound queue, and its backlog is still moving "
                              "there. That goes on by itself, and a later change removes the old queue.", []),
     Drains;
 await_drains(Client, Drains, Pause, Rounds) ->

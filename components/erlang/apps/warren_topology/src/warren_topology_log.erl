@@ -1,10 +1,30 @@
 %% The job's log, and its errors.
 -module(warren_topology_log).
 
--export([info/2, fail/2, fail_on_answer/2, describe_answer/1, shell_quote/1]).
+-export([info/2, note/2, report_failure/1, fail/2, fail_on_answer/2, describe_answer/1, shell_quote/1]).
 
 -spec info(string(), [term()]) -> ok.
 info(Format, Arguments) -> io:format(Format ++ "~n", Arguments).
+
+%% Logs what the user should read, and adds it to the job's summary.
+-spec note(string(), [term()]) -> ok.
+note(Format, Arguments) ->
+    info(Format, Arguments),
+    write_summary(io_lib:format(Format ++ "~n", Arguments), [append]).
+
+%% Logs why the job has ended, and makes that its whole summary.
+-spec report_failure(unicode:chardata()) -> ok.
+report_failure(Text) ->
+    info("~ts", [Text]),
+    write_summary(Text, []).
+
+%% The job's runner shows this file when the job ends, and not the log. Jobs that earlier releases have
+%% described know the variable by this name.
+-spec write_summary(unicode:chardata(), [append]) -> ok.
+write_summary(Text, Modes) ->
+    File = os:getenv("WARDEN_FAILURE_FILE", "/dev/null"),
+    _ = file:write_file(File, unicode:characters_to_binary(Text), Modes),
+    ok.
 
 -spec shell_quote(binary()) -> binary().
 shell_quote(Name) ->

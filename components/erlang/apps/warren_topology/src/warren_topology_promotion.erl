@@ -47,7 +47,7 @@ complete(Client, #{<<"epoch">> := Epoch, <<"lost">> := Lost} = Declared) ->
             _ = IsPending andalso await_open(Client, Declared, ?ATTEMPTS),
             write(Client, #{<<"pending">> => null, <<"applied">> => Live});
         false when IsPending; IsLost -> refuse_epoch(Role, Declared);
-        false -> warren_topology_log:info("NOTE: ~ts, and stay so", [describe_role(Role)])
+        false -> warren_topology_log:note("NOTE: ~ts, and stay so", [describe_role(Role)])
     end.
 
 -spec declare_roles(client(), Declared :: fields(), Fence :: none | json:decode_value()) -> ok.

@@ -120,7 +120,7 @@ remove_queues(Client, #{queues := Queues, deadlines := Deadlines}, Logs) ->
                           kept -> Kept#{Item => in_use}
                       end;
                   [Source | _] ->
-                      warren_topology_log:info(
+                      warren_topology_log:note(
                         "KEPT queue ~ts, which is no longer declared: it gets the dead letters "
                         "of ~ts.", [Path, Source]),
                       Kept#{Item => dead_letters}

@@ -18,9 +18,10 @@ main([Base, DocumentFile, PasswordFile, CaFile, User]) ->
             ?STATISTICS_ARE_NEW)
     catch
         throw:{failed, Why} ->
-            warren_topology_log:info("FAILED: ~ts", [Why]),
-            %% Where the job's runner has this file, it shows that line alone, and not the end of the log.
-            _ = file:write_file(os:getenv("WARDEN_FAILURE_FILE", "/dev/null"), ["FAILED: ", Why]),
+            warren_topology_log:report_failure(["FAILED: ", Why]),
+            halt(1);
+        throw:{waiting, Why} ->
+            warren_topology_log:report_failure(["Waiting: ", Why]),
             halt(1)
     end;
 main(_) ->

@@ -34,7 +34,7 @@ remove(Client, {<<"queues">>, Path} = Item, Logs) ->
 remove(Client, {<<"exchanges">>, Path}, _) ->
     delete_if_unused(Client, Path, "?if-unused=true",
                      fun(Why) ->
-                             warren_topology_log:info("KEPT exchange ~ts, which is no longer declared: "
+                             warren_topology_log:note("KEPT exchange ~ts, which is no longer declared: "
                                                       "it is in use (~ts).", [Path, Why]),
                              kept
                      end);
@@ -47,7 +47,7 @@ remove_copy(Client, {_, Path}, Deadline) ->
     case os:system_time(second) >= Deadline of
         true -> delete(Client, Path);
         false ->
-            warren_topology_log:info(
+            warren_topology_log:note(
               "KEPT stream ~ts, the standby copy of a vhost that is no longer declared: it may "
               "have messages that still wait in its source. The first 'warren up' after ~s "
               "removes it.",
@@ -110,7 +110,7 @@ log_kept_queue(Path, Type, Why) ->
                        <<"stream">> -> {"stream", "When"};
                        _ -> {"queue", "Once it is empty and unused, 'warren up' removes it; or, when"}
                    end,
-    warren_topology_log:info("KEPT ~s ~ts, which is no longer declared: ~ts. ~s nobody needs it: "
+    warren_topology_log:note("KEPT ~s ~ts, which is no longer declared: ~ts. ~s nobody needs it: "
                              "rabbitmqctl --vhost ~ts delete_queue ~ts",
                              [Kind, Path, Why, Next, warren_topology_log:shell_quote(Vhost),
                               warren_topology_log:shell_quote(Name)]),

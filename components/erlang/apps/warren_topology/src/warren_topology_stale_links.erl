@@ -40,7 +40,7 @@ clear_stale_reports(Client, Wanted, Ours, Pause, Left) ->
         {Dead, 0} ->
             lists:foreach(
               fun({Vhost, Exchange, Node}) ->
-                      warren_topology_log:info("NOTE: node ~ts still reports a link of exchange ~ts in vhost "
+                      warren_topology_log:note("NOTE: node ~ts still reports a link of exchange ~ts in vhost "
                                                "~ts that is gone; it will until it restarts.",
                                                [Node, Exchange, Vhost])
               end, Dead);

@@ -78,7 +78,7 @@ remove_if_empty(Client, {Vhost, Name}) ->
                 orelse warren_topology_emptiness:check_empty(
                          Queue, warren_topology_emptiness:read_log_end(Client, Path)) of
                 {kept, Why} ->
-                    warren_topology_log:info(
+                    warren_topology_log:note(
                       "KEPT queue ~ts in vhost ~ts, of a link that is no longer declared: ~ts. Messages stay "
                       "for a day, and go on if the link comes back. Nothing is added. "
                       "When nobody needs them: rabbitmqctl --vhost ~ts delete_queue ~ts",

@@ -52,7 +52,7 @@ remove(Client, Vhost) ->
                 {204, _} -> warren_topology_log:info("removed ~ts", [Path]);
                 {404, _} -> ok;
                 {412, _} ->
-                    warren_topology_log:info(
+                    warren_topology_log:note(
                       "KEPT vhost ~ts, which is no longer declared: it is protected from "
                       "deletion. When nobody needs it: "
                       "rabbitmqctl disable_vhost_deletion_protection ~ts",
@@ -61,7 +61,7 @@ remove(Client, Vhost) ->
                 Other -> warren_topology_log:fail_on_answer(Path, Other)
             end;
         Queues ->
-            warren_topology_log:info(
+            warren_topology_log:note(
               "KEPT vhost ~ts, which is no longer declared: it has ~b queue(s). It keeps its "
               "limits, and its users their permissions. Once the queues can go, 'warren up' "
               "removes it; or, when nobody needs them: rabbitmqctl delete_vhost ~ts",

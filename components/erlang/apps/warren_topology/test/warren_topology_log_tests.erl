@@ -15,3 +15,14 @@ a_failed_request_is_described_in_words_test_() ->
      || {Text, Reason} <- [{<<"connection refused">>, Failed(econnrefused)},
                            {<<"TLS failed: unknown ca">>, Failed({tls_alert, {unknown_ca, "x"}})},
                            {<<"socket closed remotely">>, socket_closed_remotely}]].
+
+the_summary_has_the_notes_until_a_failure_replaces_them_test() ->
+    true = os:putenv("WARDEN_FAILURE_FILE", "summary"),
+    try
+        warren_topology_log:info("imported", []),
+        [warren_topology_log:note("KEPT ~ts", [Name]) || Name <- [<<"caf\x{e9}"/utf8>>, <<"b">>]],
+        ?assertEqual({ok, <<"KEPT caf\x{e9}\nKEPT b\n"/utf8>>}, file:read_file("summary")),
+        warren_topology_log:report_failure(["FAILED: ", <<"why">>]),
+        ?assertEqual({ok, <<"FAILED: why">>}, file:read_file("summary"))
+    after os:unsetenv("WARDEN_FAILURE_FILE")
+    end.
