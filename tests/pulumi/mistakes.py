@@ -27,8 +27,8 @@ shop = mq.VirtualHost(
     "shop",
     clusters=[east],
     exchanges={{"orders": {{"type": "fanout"}}}},
-    queues={{"orders": {{}}}},
-    bindings=[{{"exchange": "orders", "queue": "orders"}}],
+    queues={{name: {{}} for name in {queues}}},
+    bindings=[{{"exchange": "orders", "queue": name}} for name in {queues}],
     users={{"app": {{"role": "application", "permissions": {{"shop": rights}}}}}},
 )
 pulumi.export("credentials", shop.credentials("app", east))
@@ -44,12 +44,15 @@ class Newcomer:
         self.site = site
         self.release = release
         self.good = good
+        self.queues = ["orders"]
+        self.last_lines = ""
         self.stack = OwnStack(site, "shop")
         cluster = Cluster(site.environment["KUBECONFIG"], "east", site.directory)
         self.brokers = Brokers("east", cluster, "rabbitmq", print, PATIENCE)
 
     def write_program(self, **arguments):
-        self.stack.write_text(_PROGRAM.format(arguments=self.good | arguments), self.release)
+        program = _PROGRAM.format(arguments=self.good | arguments, queues=self.queues)
+        self.stack.write_text(program + self.last_lines, self.release)
 
     def update(self, *, fails=False, **arguments):
         self.write_program(**arguments)

@@ -19,6 +19,10 @@ from warren.lab.api import Lab
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
 RELEASE_0_8 = "8d7e81a3"
+WRONG_PASSWORD = """
+partner = mq.ExternalBroker("partner", uri=east.uri, ca=east.ca, user="app", password="wrong")
+mq.FederationLink("in", source=partner, target=east, vhost=shop, exchanges="^orders$")
+"""
 
 
 @pytest.fixture
@@ -52,6 +56,22 @@ def test_a_newcomers_mistakes_are_named_and_undone(site):
     assert "correct `storage_class`" in said
     user.stack.assert_no_difference()
     user.stack.pulumi("destroy", "--yes", "--skip-preview")
+
+
+def test_a_wrong_image_a_partners_wrong_password_and_a_kept_queue_are_named(site):
+    user = Newcomer(site)
+    user.queues.append("spare")
+    user.update()
+    with user.keep_messages():
+        pods = user.list_pods()
+        with user.start_update(image="lab.local/rabbitmq:4.3.66"):
+            poll_until(lambda: "correct `image`" in user.stack.warren("status", fails=None))
+        user.last_lines = WRONG_PASSWORD
+        assert "Login was refused" in user.update(fails=True)
+        user.last_lines = ""
+        user.queues.remove("spare")
+        assert "KEPT queue" in user.update()
+        assert user.list_pods() == pods
 
 
 def test_a_stack_files_mistakes_stop_no_broker(tmp_path):

@@ -15,6 +15,7 @@ from warren.components.rabbitmq.broker.names import BROKER, BrokerNames
 from warren.components.rabbitmq.broker.source_plugin import create_plugin_config_map
 from warren.components.roles.agent.container import build_agent_sidecar
 from warren.components.roles.agent.image_check import (
+    announce_new_image,
     create_image_check_job,
     create_image_pull_job,
 )
@@ -98,6 +99,7 @@ class Agent(pulumi.ComponentResource):
             labels = BROKER.labels(args.context, args.region)
             plugin_source = [create_plugin_config_map(name, args.names, labels, args.plugin, child)]
         dependencies += plugin_source
+        announce_new_image(name, args.settings)
         if args.fenced:
             dependencies.append(
                 create_image_check_job(

@@ -27,13 +27,16 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES
 from warren.components.shared.context import Context
 from warren.components.shared.erlang_archive import compute_digest, strip_comments
-from warren.components.shared.inputs import apply_inputs, format_input
+from warren.components.shared.inputs import apply_inputs, as_input, format_input
 from warren.components.shared.kubernetes import (
     SourcePlugin,
     Workload,
     project_config_map,
     read_erlang_modules,
 )
+from warren.components.state.deployed import read_broker_part
+from warren.components.state.failover import get_outage
+from warren.components.state.resources import STATEFUL_SET, read_property
 
 CHECK = Workload("rabbitmq", "image-check")
 
@@ -53,6 +56,22 @@ _SCRIPT_WITH_PLUGIN = (
     f"'ERL_AFLAGS=-pa /tmp/{{name}}-1/ebin -s {{name}}_image check {{series}} -s {MODULE} check' "
     "rabbitmq-server"
 )
+
+
+def announce_new_image(name: str, settings: Broker) -> None:
+    """Says how to see a failed pull. Pulumi's provider hides it while it waits for a Job."""
+    image = as_input(settings.image)
+    if not isinstance(image, str) or pulumi.runtime.is_dry_run() or get_outage().lost:
+        return
+    pod = read_property(read_broker_part(STATEFUL_SET, name), "spec", "template", "spec")
+    deployed = read_property(pod, "containers", 0, "image")
+    # A caller's transform may have put a mirror before the image.
+    is_new = not str(deployed).endswith(image) if deployed else "image" in settings.model_fields_set
+    if is_new:
+        pulumi.log.info(
+            f"{name}: a Job pulls the new image before any broker changes. If that takes over a minute, "
+            "`warren status` or Ctrl-C shows why"
+        )
 
 
 def create_image_check_job(

@@ -1,4 +1,4 @@
-"""Says why brokers have no node or no volume, as the update's Job does (`warren_rollout_causes.erl`)."""
+"""Says why brokers have no node, volume or image, as the update's Job does (`warren_rollout_causes.erl`)."""
 
 from __future__ import annotations
 
@@ -34,6 +34,19 @@ def describe_pending_brokers(cluster: Cluster, namespace: str) -> Iterator[str]:
         for condition in pod["status"].get("conditions", ()):
             if condition.get("reason") == "Unschedulable":
                 yield f"{name} fits no node: {_add_remedy(condition.get('message', ''))}"
+
+
+def describe_failed_pulls(cluster: Cluster, namespace: str) -> Iterator[str]:
+    """Yields the cause and the remedy if the Job that tries a new image can't pull that image."""
+    pods = list_unready_pods(cluster, namespace, "component=image-check")
+    for container in (item for pod in pods for item in pod["status"].get("containerStatuses", ())):
+        waiting = container["state"].get("waiting", {})
+        if "Image" in waiting.get("reason", ""):
+            cause = waiting.get("message") or waiting["reason"]
+            yield (
+                f"the update waits for the image {container['image']} ({cause}); correct `image` or "
+                "`image_pull_secrets`"
+            )
 
 
 def count_brokers_with_volumes(cluster: Cluster, namespace: str, region: RegionStatus) -> int:

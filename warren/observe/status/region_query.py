@@ -141,6 +141,7 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
         return answers
     if live is None:
         region.problems.append("its StatefulSet is missing")
+        region.problems += pending.describe_failed_pulls(cluster, namespace)
         return answers
     region.nodes_ready = int((live.get("status") or {}).get("readyReplicas", 0))
     if is_autoscaled(live):
@@ -159,7 +160,8 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
     if pods:
         _query_pods(brokers, answers)
     majority = placement.describe_zone_majority(cluster, region.placement, region.nodes_wanted)
-    region.notes = [*region.notes, *unread, *majority]
+    pulls = pending.describe_failed_pulls(cluster, namespace)
+    region.notes = [*region.notes, *unread, *majority, *pulls]
     _add_certificates(brokers, live, region)
     capacity.add_shortages(name, region, cluster, namespace, live)
     if region.fenced:

@@ -49,6 +49,16 @@ def test_only_brokers_that_were_never_ready_shrink_without_accept_loss(correctio
         deploy(write_program(), write_program(**correction))
 
 
+def test_only_an_update_that_changes_the_image_says_how_to_see_a_failed_pull(monkeypatch):
+    deployed = deploy(write_program())
+    said = []
+    monkeypatch.setattr("pulumi.log.info", said.append)
+    deployed.prepare_next().run(write_program())
+    assert said == []
+    deployed.prepare_next().run(write_program(image="rabbitmq:4.3.66"))
+    assert "`warren status`" in said[0]
+
+
 def test_the_revert_of_a_first_scale_in_that_was_killed_has_the_jobs():
     five = write_program(replicas=5)
     killed = drop_resources(deploy(five, write_program()), "::east-prepare", "::east-grow")

@@ -1,4 +1,4 @@
-"""`status` names why a broker has no node or no volume."""
+"""`status` names why a broker has no node, volume or image."""
 
 import re
 from types import SimpleNamespace
@@ -38,6 +38,18 @@ def test_a_missing_class_is_named():
     cluster = make_cluster({"reason": "ProvisioningFailed", "message": '"fast" not found'})
     (text,) = pending.describe_pending_brokers(cluster, "rabbitmq")
     assert '"fast" not found; check `storage_class`' in text
+
+
+def test_an_image_that_cannot_be_pulled_is_named_and_one_that_is_on_its_way_is_not():
+    def describe(**waiting):
+        container = {"image": "rabbitmq:4.3.66", "state": {"waiting": waiting}}
+        pods = {"items": [{"status": {"containerStatuses": [container]}}]}
+        cluster = SimpleNamespace(request=lambda *_: pods)
+        return list(pending.describe_failed_pulls(cluster, "rabbitmq"))
+
+    (text,) = describe(reason="ErrImagePull", message="not found")
+    assert "rabbitmq:4.3.66 (not found); correct `image`" in text
+    assert describe(reason="ContainerCreating") == []
 
 
 def test_the_only_broker_that_ever_ran_is_not_to_be_forgotten():
