@@ -78,6 +78,13 @@ stopped_members_come_back_although_no_broker_runs_test() ->
     ok = run_update(#{}),
     ?assertEqual("", [Digit || ?CLAIM(Digit) <- list_changes(delete)]).
 
+a_kept_volume_grows_when_its_broker_comes_back_test() ->
+    create_region(3),
+    change(?SET, #{spec => #{replicas => 1}}),
+    ok = run_update(#{storage => <<"2Gi">>}),
+    ?assertMatch(#{?CLAIM("2") := #{<<"status">> := #{<<"capacity">> := #{<<"storage">> := <<"2Gi">>}}}},
+                 get(objects)).
+
 queues_lose_their_replicas_only_if_that_is_accepted_test() ->
     create_region(3),
     put(cluster, #{replicated => [orders]}),

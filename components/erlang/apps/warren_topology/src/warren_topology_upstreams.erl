@@ -77,10 +77,15 @@ adopt_queue_expiry(Client, #{<<"value">> := Value, <<"name">> := Name} = Upstrea
               "links from ~ts go on with queues of an earlier version, in which no message "
               "gets older than ~b s, whatever message_ttl says", [Name, Age div 1000]),
             true;
-        [] ->
-            Reports =/= [] andalso
-                lists:all(fun(Report) -> maps:get(<<"status">>, Report, none) =:= <<"running">> end, Reports)
+        [] -> Reports =/= [] andalso lists:all(fun is_settled/1, Reports)
     end.
+
+%% No job creates the user of a broker outside. The prefix is `LINK_PREFIX` of `names/external.py`.
+-spec is_settled(object()) -> boolean().
+is_settled(#{<<"status">> := <<"running">>}) -> true;
+is_settled(#{<<"upstream">> := <<"warren.external.", _/binary>>, <<"error">> := Error}) ->
+    string:find(Error, "auth_failure") =/= nomatch;
+is_settled(_) -> false.
 
 %% The queue's expiry, from the error that its link reports: an Erlang term that splits long text into several
 %% strings.

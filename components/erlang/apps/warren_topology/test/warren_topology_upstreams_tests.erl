@@ -51,3 +51,14 @@ a_new_link_beside_an_old_queue_gets_its_expiry_test_() ->
     [?_assertEqual({[86400000], 2}, adapted([Starting, Refused])),
      ?_assertEqual({[], 1}, adapted([#{<<"status">> => <<"running">>}])),
      ?_assertEqual({[], 15}, adapted([Starting]))].
+
+only_a_broker_outside_ends_the_wait_by_refusing_the_login_test() ->
+    CountLooks = fun(Name) ->
+        Report = #{vhost => shop, upstream => Name, status => error, error => <<"{auth_failure,[]}">>},
+        Answer = {200, iolist_to_binary(json:encode([Report]))},
+        {Client, Log} = warren_topology_fake:client(#{{get, "/api/federation-links"} => Answer}),
+        Upstream = #{<<"vhost">> => <<"shop">>, <<"name">> => Name, <<"value">> => #{}},
+        ok = warren_topology_upstreams:adopt_queue_expiries(Client, [Upstream], 0, 0),
+        length(warren_topology_fake:asked(Log))
+    end,
+    ?assertEqual([1, 15], lists:map(CountLooks, [<<"warren.external.in">>, <<"west">>])).
