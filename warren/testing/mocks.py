@@ -198,6 +198,7 @@ def compute_own_outputs(type_: str, name: str) -> dict[str, Any]:
             "name": f"{name}-name",
         },
         "gcp:compute/subnetwork:Subnetwork": {"name": f"{name}-subnet"},
+        "gcp:compute/router:Router": {"name": f"{name}-router"},
         "gcp:compute/routerNat:RouterNat": {"name": f"{name}-nat"},
         "gcp:serviceaccount/account:Account": {"email": f"{name}@test.iam.gserviceaccount.com"},
         "gcp:container/cluster:Cluster": {
