@@ -33,7 +33,7 @@ stack:
   broker/resources:
     - [{memory: 64Mi}, memory, 256Mi]
     - [{cpu_request: 2Gi}, cpu_request, write for example 2]
-    - [{memory: 768m}, memory, 512Mi]
+    - [{memory: 768m}, memory, 4Gi]
     - [{cpu_request: '2', cpu_limit: '1'}, cpu_limit, less than cpu_request]
     - [{cpu_limit: '0'}, cpu_limit, "'0' is less than Kubernetes supports"]
     - [{memory: '9999999999999999999999999999999999999999'}, memory, not a Kubernetes quantity]

@@ -16,6 +16,7 @@ from warren.project.project import Project
 SHOP = "topology/vhosts/shop"
 PIDBOX = f"{SHOP}/queues/celery@worker-0.celery.pidbox"
 ADDITIONAL = "broker/configuration/additional"
+NULL = object()
 
 EDITS = {
     "write your applications' ranges": {"broker/service/allowed_sources": ["203.0.113.0/24"]},
@@ -63,6 +64,7 @@ EDITS = {
         f"{SHOP}/exchanges/orders/type": "topic",
         f"{SHOP}/bindings": [{"exchange": "orders", "queue": "mail"}],
     },
+    "write message_ttl: null": {f"{SHOP}/upstreams/site-b/message_ttl": NULL},
     "comment this one out": {f"{SHOP}/upstreams": None},
     "with the policies that name it": {f"{SHOP}/policies/fed": None},
     "Write dr.replicate: queues": {"dr/replicate": "queues"},
@@ -71,7 +73,7 @@ EDITS = {
         "broker/version": "4.3",
     },
 }
-"""The values that each phrase of a report asks for, by their paths. None removes a key."""
+"""The values that each phrase of a report asks for, by their paths. None removes a key, and NULL writes null."""
 
 CONF_KEY = re.compile(r"write (\S+): (true|false) under broker.configuration.additional")
 IMPERATIVE = re.compile(
@@ -96,7 +98,7 @@ def apply_edits(values, edits):
         if value is None:
             del section[key]
         else:
-            section[key] = value
+            section[key] = None if value is NULL else value
     return values
 
 
