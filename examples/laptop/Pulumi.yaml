@@ -1,2 +1,5 @@
 name: laptop
-runtime: python
+runtime:
+  name: python
+  options:
+    toolchain: pip # or Pulumi would find uv.lock, and need uv on PATH
