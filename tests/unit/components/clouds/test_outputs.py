@@ -72,6 +72,11 @@ READERS = {
     "azure": "00000000-0000-4000-8000-000000000009",
     "gcp": "previews@example-messaging.iam.gserviceaccount.com",
 }
+PREVIEWERS = {
+    "aws": "arn:aws:iam::123456789012:role/branches",
+    "azure": "00000000-0000-4000-8000-000000000008",
+    "gcp": "branches@example-messaging.iam.gserviceaccount.com",
+}
 BOUNDARY = {"permissions_boundary": "arn:aws:iam::123456789012:policy/boundary"}
 KEYS = {
     "aws": {"key": "arn:aws:kms:us-east-1:123456789012:key/1234"},
@@ -121,7 +126,8 @@ def build_component(class_, given):
 def list_samples(cloud):
     facts, module = cloud_facts(cloud), import_components(cloud)
     owner = {x: y for x, y in REGIONS[cloud].items() if x not in ("cloud", "network")}
-    readers = {"readers": [READERS[cloud]], **TAGS, **(BOUNDARY if cloud == "aws" else {})}
+    readers = {"readers": [READERS[cloud]], "previewers": [PREVIEWERS[cloud]], **TAGS}
+    readers |= BOUNDARY if cloud == "aws" else {}
     owner |= readers
     existing = within(cloud, {f"~{key}": value for key, value in EXISTING[cloud].items()})
     for name, given in (

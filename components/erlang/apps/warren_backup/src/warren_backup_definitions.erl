@@ -20,8 +20,9 @@ export(Http) ->
 select_storable(Section, Objects) when is_list(Objects) ->
     Reduced = [drop_invalid_arguments(Section, Object) || Object <- Objects],
     {Storable, Invalid} = lists:partition(fun is_utf8/1, Reduced),
-    _ = [warren_topology_log:info("WARNING: the backup lacks ~b of the ~ts, which are not UTF-8. "
-                                  "'warren status' names them", [length(Invalid), Section]) || Invalid =/= []],
+    _ = Invalid =/= []
+        andalso warren_topology_log:info("WARNING: the backup lacks ~b of the ~ts, which are not UTF-8. "
+                                         "'warren status' names them", [length(Invalid), Section]),
     Storable;
 select_storable(_, Value) -> warren_topology_terms:escape_invalid(Value).
 
