@@ -33,6 +33,7 @@ aws:
       from: { region.admins: ["arn:aws:iam::123456789012:role/a", "arn:aws:iam::123456789012:role/b"] }
       to: ["arn:aws:iam::123456789012:role/b"]
     region.readers: { to: ["arn:aws:iam::123456789012:role/read"] }
+    region.previewers: { to: ["arn:aws:iam::123456789012:role/preview"] }
     region.permissions_boundary: { to: "arn:aws:iam::123456789012:policy/warren-boundary" }
     region.api.authorized: { to: [203.0.113.64/26] }
     region.api.public: { to: false }
@@ -99,6 +100,7 @@ gcp:
       to: [us-central1-a, us-central1-b, us-central1-f]
       danger: Volumes stay in us-central1-c
     region.readers: { to: [read@example-messaging.iam.gserviceaccount.com] }
+    region.previewers: { to: [preview@example-messaging.iam.gserviceaccount.com] }
     region.release_channel: { to: REGULAR }
     region.maintenance.day: { to: Monday }
     region.maintenance.start: { to: "03:00" }
@@ -167,6 +169,7 @@ azure:
     region.upgrade_channel: { to: none }
     region.admin_groups: { to: [*other] }
     region.readers: { to: [*other] }
+    region.previewers: { to: [*other] }
     region.login: { to: workloadidentity }
     region.maintenance.day: { to: Monday }
     region.maintenance.start: { to: "03:00" }
