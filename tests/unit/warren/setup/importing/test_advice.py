@@ -73,7 +73,7 @@ EDITS = {
         "broker/version": "4.3",
     },
 }
-"""The values that each phrase of a report asks for, by their paths. None removes a key, and NULL writes null."""
+"""The values that each phrase of a report asks for, by path. None removes a key, and NULL writes null."""
 
 CONF_KEY = re.compile(r"write (\S+): (true|false) under broker.configuration.additional")
 IMPERATIVE = re.compile(
