@@ -9,7 +9,7 @@ from typing import Any, ClassVar, Unpack
 
 import pulumi
 
-from warren.components.estates.resources import EstateResources
+from warren.components.estate_parts.resources import EstateResources
 from warren.components.failover.failover import Failover
 from warren.components.guards import Owner, guard_component
 from warren.components.guards.outside.rules import check_outside_links

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Unpack
 
-from warren.components.links.external_login import ExternalLogin
+from warren.components.link_definitions.external_login import ExternalLogin
 from warren.components.settings.keywords.broker_url import split_broker_url
 from warren.components.settings.keywords.validation import (
     find_unknown_arguments,

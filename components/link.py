@@ -13,7 +13,8 @@ from warren.components.failover.failover import Failover
 from warren.components.failover.group import FailoverGroup
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
-from warren.components.link_ends.clusters import (
+from warren.components.link_definitions.external_login import ExternalLogin
+from warren.components.link_parts.clusters import (
     End,
     check_admission,
     describe_region,
@@ -24,10 +25,12 @@ from warren.components.link_ends.clusters import (
     validate_ends,
     validate_roles,
 )
-from warren.components.link_ends.external import ExternalLink
-from warren.components.link_ends.external_arguments import list_broker_warnings, parse_external_link
-from warren.components.link_ends.vhost_links import get_vhost_links
-from warren.components.links.external_login import ExternalLogin
+from warren.components.link_parts.external import ExternalLink
+from warren.components.link_parts.external_arguments import (
+    list_broker_warnings,
+    parse_external_link,
+)
+from warren.components.link_parts.vhost_links import get_vhost_links
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
 from warren.components.regions.region import RegionResources
@@ -48,8 +51,8 @@ from warren.components.state.resources import OWNED_DEFINITIONS
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.owner_revision import build_link_revision
 from warren.components.types import FederationLinkKeywords, ShovelLinkKeywords
-from warren.components.vhosts.definitions import VhostDefinitions
 from warren.components.virtual_host import VirtualHost
+from warren.components.virtual_host_parts.definitions import VhostDefinitions
 
 _CERTIFICATE = ("warren:certificates:Certificate", "-key")
 _ONLY_IN_PROGRAMS = ("key_generation", "expires")

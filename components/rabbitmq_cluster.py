@@ -10,12 +10,12 @@ import pulumi
 
 from warren.components.clouds import Cloud
 from warren.components.clouds.clusters.cluster_base import ManagedCluster
-from warren.components.cluster.creation import complete_cluster, create_region
-from warren.components.cluster.request import ClusterObjects, ClusterRequest
 from warren.components.failover.failover import Failover
 from warren.components.failover.member import describe_peer_record
 from warren.components.guards import guard_component
 from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.rabbitmq_cluster_parts.creation import complete_cluster, create_region
+from warren.components.rabbitmq_cluster_parts.request import ClusterObjects, ClusterRequest
 from warren.components.regions.offering import offer_region
 from warren.components.regions.peer import Peer
 from warren.components.regions.region import RegionComponent, RegionResources

@@ -17,7 +17,7 @@ from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.internals import HasInternals, get_internals
 from warren.components.state.identity import claim_identity
 from warren.components.types import Input, VirtualHostKeywords
-from warren.components.vhosts.definitions import VhostDefinitions
+from warren.components.virtual_host_parts.definitions import VhostDefinitions
 
 _TYPE = "warren:index:VirtualHost"
 

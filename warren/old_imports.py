@@ -26,6 +26,7 @@ MOVED = {
     "warren.components.document_size": "warren.components.regions.document_size",
     "warren.components.joining": "warren.components.legacy.region",
     "warren.components.kubernetes": "warren.components.shared.kubernetes",
+    "warren.components.links": "warren.components.link_definitions",
     "warren.components.region": "warren.components.legacy.region",
     "warren.scaffold": "warren.setup.new_project",
 }

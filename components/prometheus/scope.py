@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from warren.components.links.stack import list_watched_outside_links
+from warren.components.link_definitions.stack import list_watched_outside_links
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.settings import Settings
 from warren.components.settings.models.broker.broker import QUORUM_GROUP_SIZE

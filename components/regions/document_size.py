@@ -9,9 +9,13 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from warren.components.links import Upstream, build_link_definitions, list_upstream_regions
-from warren.components.links.external import add_external_definitions
-from warren.components.links.stack import build_link_context, list_watched_links
+from warren.components.link_definitions import (
+    Upstream,
+    build_link_definitions,
+    list_upstream_regions,
+)
+from warren.components.link_definitions.external import add_external_definitions
+from warren.components.link_definitions.stack import build_link_context, list_watched_links
 from warren.components.roles.agent import build_agent_configuration
 from warren.components.roles.fence import build_declared_fence
 from warren.components.roles.revision import build_region_revision

@@ -9,11 +9,14 @@ from typing import Any
 
 import pulumi
 
-from warren.components.links import federation
-from warren.components.links.assemble import build_link_definitions, describe_link_monitoring
-from warren.components.links.contract import LinkContext, Upstream
-from warren.components.links.following import define_linked_parameter
-from warren.components.links.stack import build_link_outputs
+from warren.components.link_definitions import federation
+from warren.components.link_definitions.assemble import (
+    build_link_definitions,
+    describe_link_monitoring,
+)
+from warren.components.link_definitions.contract import LinkContext, Upstream
+from warren.components.link_definitions.following import define_linked_parameter
+from warren.components.link_definitions.stack import build_link_outputs
 from warren.components.rabbitmq.broker.configuration import link_file_path
 from warren.components.rabbitmq.certificates import Certificate, CertificateArgs
 from warren.components.regions.link_access import add_link_files, allow_link_egress

@@ -21,7 +21,7 @@ from warren.components.clouds.region_base import CloudSite
 from warren.components.guards.maintenance import count_brokers, needs_maintenance
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.stand_in_provider import choose_provider
-from warren.components.links import (
+from warren.components.link_definitions import (
     list_linked_regions,
 )
 from warren.components.rabbitmq.broker import Broker, BrokerArgs

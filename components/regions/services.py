@@ -12,13 +12,13 @@ from pulumi_kubernetes import core, meta
 
 from warren.components.backup import Backup
 from warren.components.clouds import Cloud
-from warren.components.links import (
+from warren.components.link_definitions import (
     Upstream,
     build_link_definitions,
     list_upstream_regions,
 )
-from warren.components.links.external import add_external_definitions
-from warren.components.links.stack import build_link_context
+from warren.components.link_definitions.external import add_external_definitions
+from warren.components.link_definitions.stack import build_link_context
 from warren.components.prometheus.build import build_monitoring
 from warren.components.prometheus.contract import build_monitoring_args
 from warren.components.rabbitmq.broker import Broker

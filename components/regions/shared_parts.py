@@ -11,10 +11,10 @@ import pulumi
 
 from warren.components.backup import BackupArgs, ManagedBucket
 from warren.components.backup.copies_hooks import import_copies_backup
-from warren.components.links import (
+from warren.components.link_definitions import (
     LinkCertificates,
 )
-from warren.components.links.stack import (
+from warren.components.link_definitions.stack import (
     build_link_outputs,
     list_watched_links,
     list_watched_outside_links,

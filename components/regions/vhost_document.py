@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from warren.components.links import LinkContext, build_link_definitions
+from warren.components.link_definitions import LinkContext, build_link_definitions
 from warren.components.rabbitmq.cluster_reference import ClusterFacts
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.topology.topology import Topology

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from warren.components.links.roles import (
+from warren.components.link_definitions.roles import (
     incoming_role_queue,
     list_incoming_queues,
     list_outgoing_queues,

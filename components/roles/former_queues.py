@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pulumi
 
-from warren.components.links.roles import ROLE_QUEUE_PREFIX
+from warren.components.link_definitions.roles import ROLE_QUEUE_PREFIX
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.models.links.replication import VHOST

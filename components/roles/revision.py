@@ -6,12 +6,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from warren.components.links import (
+from warren.components.link_definitions import (
     Upstream,
     build_link_definitions,
 )
-from warren.components.links.external import add_external_definitions
-from warren.components.links.stack import build_link_context
+from warren.components.link_definitions.external import add_external_definitions
+from warren.components.link_definitions.stack import build_link_context
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY

@@ -16,8 +16,12 @@ from tests.brokers.broker import HOST
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.waiting import wait_for_value, wait_until
-from warren.components.links.replication import HEARTBEAT, request_exchange, request_queue
-from warren.components.links.roles import define_latest_only_queue
+from warren.components.link_definitions.replication import (
+    HEARTBEAT,
+    request_exchange,
+    request_queue,
+)
+from warren.components.link_definitions.roles import define_latest_only_queue
 from warren.components.settings.models.links.replication import VHOST
 
 RELEASE = os.environ.get("WARREN_PLUGIN_OF")

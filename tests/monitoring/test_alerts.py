@@ -10,7 +10,7 @@ import yaml
 from tests.monitoring.cases import CASES, Case, with_
 from tests.monitoring.promtool import alerts, run, select_rules, trial, trials
 from tests.support.monitored_estate import CONTEXT, after_a_loss, scope
-from warren.components.links.stack import list_watched_links
+from warren.components.link_definitions.stack import list_watched_links
 from warren.components.prometheus.dashboards import list_dashboards
 from warren.components.prometheus.rules import render_rule_file
 from warren.components.prometheus.scope import build_region_scope

@@ -5,7 +5,7 @@ import functools
 from dataclasses import replace
 
 from tests.support.cloud_regions import region, values
-from warren.components.links.stack import list_watched_links
+from warren.components.link_definitions.stack import list_watched_links
 from warren.components.prometheus.scope import build_region_scope
 from warren.components.settings import parse
 from warren.components.shared.context import Context

@@ -17,15 +17,22 @@ import re
 from collections.abc import Iterator, Sequence
 
 from warren.components.legacy.copies.link_kind import CopyLink, copy_stream_name
-from warren.components.links.contract import (
+from warren.components.link_definitions.contract import (
     SEGMENT_BYTES,
     DefinitionAdditions,
     LinkContext,
     LinkPermission,
 )
-from warren.components.links.objects import build_backlog_limits, define_queue, define_queue_policy
-from warren.components.links.outbound_queues import define_outbound_bindings, define_queue_binding
-from warren.components.links.shovel_parameters import (
+from warren.components.link_definitions.objects import (
+    build_backlog_limits,
+    define_queue,
+    define_queue_policy,
+)
+from warren.components.link_definitions.outbound_queues import (
+    define_outbound_bindings,
+    define_queue_binding,
+)
+from warren.components.link_definitions.shovel_parameters import (
     DestinationEndpoint,
     SourceEndpoint,
     define_shovel,

@@ -24,8 +24,8 @@ from tests.brokers.links.certificates import Authority
 from tests.brokers.links.linked import CONTEXT, configure_brokers
 from tests.brokers.regions import RELEASE, Region, Regions
 from tests.brokers.waiting import wait_for_value, wait_until
-from warren.components.links import Upstream, build_link_definitions
-from warren.components.links.stack import build_link_context
+from warren.components.link_definitions import Upstream, build_link_definitions
+from warren.components.link_definitions.stack import build_link_context
 from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
 from warren.components.roles.revision import build_region_revision
 from warren.components.settings.models.links import certificate_file_stem, link_user_name

@@ -26,8 +26,8 @@ from tests.brokers.regions import now_ms
 from tests.brokers.waiting import SECONDS, wait_until
 from tests.support.api_server import ApiServer
 from tests.support.recorder import record
-from warren.components.links import Upstream, build_link_definitions
-from warren.components.links.stack import build_link_context
+from warren.components.link_definitions import Upstream, build_link_definitions
+from warren.components.link_definitions.stack import build_link_context
 from warren.components.program import build
 from warren.components.roles.fence import build_declared_fence
 from warren.components.settings import parse

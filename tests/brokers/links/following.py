@@ -21,9 +21,9 @@ from tests.brokers.link import Link
 from tests.brokers.links.certificates import Authority
 from tests.brokers.links.linked import CONTEXT, configure_brokers
 from tests.brokers.regions import Region, Regions
-from warren.components.links import Upstream, build_link_definitions
-from warren.components.links.external import add_external_definitions
-from warren.components.links.stack import build_link_context
+from warren.components.link_definitions import Upstream, build_link_definitions
+from warren.components.link_definitions.external import add_external_definitions
+from warren.components.link_definitions.stack import build_link_context
 from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
 from warren.components.settings import parse
 from warren.components.topology import build_definitions

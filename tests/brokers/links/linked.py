@@ -18,8 +18,8 @@ from tests.brokers.broker import HOST, Broker, find_free_port
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.links.certificates import Authority
-from warren.components.links import Upstream, build_link_definitions
-from warren.components.links.stack import build_link_context
+from warren.components.link_definitions import Upstream, build_link_definitions
+from warren.components.link_definitions.stack import build_link_context
 from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import enabled_plugins

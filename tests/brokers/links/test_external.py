@@ -9,7 +9,7 @@ from tests.brokers.cluster import Cluster, make_bodies
 from tests.brokers.links.certificates import Authority
 from tests.brokers.links.linked import CONTEXT, configure_brokers
 from tests.brokers.waiting import wait_until
-from warren.components.links.external import add_external_definitions
+from warren.components.link_definitions.external import add_external_definitions
 from warren.components.rabbitmq.broker.names import (
     LINKS_DIRECTORY,
     external_ca_file,

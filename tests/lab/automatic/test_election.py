@@ -12,7 +12,7 @@ from tests.lab.automatic.estate import MEMBERS, WITNESS, Voters, is_confirmed
 from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
 from tests.lab.kube import restart_brokers
 from tests.lab.waiting import poll_until
-from warren.components.links.roles import PROBE_QUEUE
+from warren.components.link_definitions.roles import PROBE_QUEUE
 from warren.components.settings.models.links.replication import VHOST
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]

@@ -8,7 +8,7 @@ import pytest
 from tests.support import stack_files
 from tests.support.changes import copy_with_value
 from tests.support.registries import register_link_kind_temporarily
-from tests.unit.components.links.made_up_kind import KIND
+from tests.unit.components.link_definitions.made_up_kind import KIND
 from tests.unit.policies.cases import workload
 from tests.unit.policies.estate import (
     ESTATE,

@@ -27,7 +27,7 @@ class LinkKind:
 
     Attributes:
         key: value of a link's `kind`.
-        component: module with `additions` and `watch` (`warren.components.links.contract.LinkModule`).
+        component: the name of a module that is a `LinkModule` of `link_definitions/contract.py`.
         transports: RabbitMQ's runtime parameters that carry its messages.
         policy_keys: keys of RabbitMQ's policies that link an exchange or queue.
         backlog_prefixes: prefixes of the queues that RabbitMQ creates for it in the upstream region. A
@@ -67,7 +67,7 @@ _KINDS = (
     LinkKind(
         "federation",
         FederationLink,
-        "warren.components.links.federation",
+        "warren.components.link_definitions.federation",
         transports=(UPSTREAM,),
         policy_keys=_FEDERATION,
         backlog_prefixes=("federation: ",),
@@ -75,7 +75,7 @@ _KINDS = (
     LinkKind(
         "queue-federation",
         QueueFederationLink,
-        "warren.components.links.queue_federation",
+        "warren.components.link_definitions.queue_federation",
         transports=(UPSTREAM,),
         policy_keys=_FEDERATION,
         removal_consequence="consumers in {to} get no more messages from {source}; they stay there.",
@@ -84,7 +84,7 @@ _KINDS = (
     LinkKind(
         "shovel",
         ShovelLink,
-        "warren.components.links.shovel",
+        "warren.components.link_definitions.shovel",
         transports=(SHOVEL,),
         declared_prefixes=("warren.tee.",),
         readable_prefixes=("warren.tee.",),
@@ -101,7 +101,7 @@ _KINDS = (
 _REPLICATION = LinkKind(
     "replication",
     ReplicationLink,
-    "warren.components.links.replication",
+    "warren.components.link_definitions.replication",
     removal_consequence=(
         "{to} gets no replica of the queues of {source} any more, so a failover restores none of their "
         "messages."
@@ -110,7 +110,7 @@ _REPLICATION = LinkKind(
 )
 """Not among `kinds`, since it can't be declared."""
 
-_WITNESS = LinkKind("witness", WitnessLink, "warren.components.links.witness")
+_WITNESS = LinkKind("witness", WitnessLink, "warren.components.link_definitions.witness")
 """Likewise."""
 
 

@@ -27,8 +27,7 @@ LINK_OBJECT_EXAMPLES = (
     "warren.leftovers.orders",
     "federation: orders -> stack-west",
 )
-"""Examples of the names of links' own queues and exchanges (`warren.components.links`), and of a quarantine
-of `warren leftovers`."""
+"""Examples of the names of links' own queues and exchanges, and of a quarantine of `warren leftovers`."""
 
 
 class Permission(Model):

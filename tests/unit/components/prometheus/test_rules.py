@@ -10,7 +10,7 @@ from tests.support.monitored_estate import scope
 from tests.support.paths import ROOT
 from tests.support.prometheus_rules import REGIONS, every, list_scraped_metrics, read
 from tests.support.registries import register_link_kind_temporarily
-from tests.unit.components.links.made_up_kind import KIND
+from tests.unit.components.link_definitions.made_up_kind import KIND
 from warren.components.prometheus.dashboards import list_dashboards
 from warren.components.prometheus.model import Alert, RecordingRule, Severity
 from warren.components.prometheus.rules import build_rules, render_rule_file, render_rule_groups

@@ -11,8 +11,8 @@ from typer.testing import CliRunner
 from tests.support.cloud_regions import region
 from tests.support.dev_values import dev
 from warren.cli.app import app
-from warren.components.links import Upstream, build_link_definitions
-from warren.components.links.stack import build_link_context
+from warren.components.link_definitions import Upstream, build_link_definitions
+from warren.components.link_definitions.stack import build_link_context
 from warren.components.regions import document_size
 from warren.components.regions.document_size import measure_size_by_setting, refuse_large
 from warren.components.settings import SettingsError, parse

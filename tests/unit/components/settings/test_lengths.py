@@ -10,7 +10,7 @@ import pytest
 from tests.support import recorder
 from tests.support.cloud_regions import region, values
 from tests.support.dev_values import dev
-from warren.components.links.federation import upstream_queue_name
+from warren.components.link_definitions.federation import upstream_queue_name
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 

@@ -7,9 +7,9 @@ import pytest
 
 from tests.support.cloud_regions import region
 from tests.support.dev_values import collect_errors
-from warren.components.links import Upstream, build_link_definitions
-from warren.components.links.external import add_external_definitions
-from warren.components.links.stack import build_link_context, list_watched_links
+from warren.components.link_definitions import Upstream, build_link_definitions
+from warren.components.link_definitions.external import add_external_definitions
+from warren.components.link_definitions.stack import build_link_context, list_watched_links
 from warren.components.prometheus.scope import build_region_scope
 from warren.components.roles.fence import build_declared_fence
 from warren.components.settings import parse

@@ -11,8 +11,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.components.links.estate import REGIONS, estate, link
-from warren.components.links import build_link_definitions
+from tests.unit.components.link_definitions.estate import REGIONS, estate, link
+from warren.components.link_definitions import build_link_definitions
 from warren.components.prometheus.scope import total_connection_limit
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.topology.policies import Policy

@@ -127,4 +127,4 @@ def test_querying_a_stack_imports_no_sdk(tmp_path: Path) -> None:
 
 def test_import_check_detects_heavy_modules() -> None:
     assert "pulumi" in heavy(loaded(SCRIPT, "warren.plan.sdk.program"))
-    assert heavy(["warren.components.links", "pulumi_aws.ec2", "kubernetes.client"])
+    assert heavy(["warren.components.link_definitions", "pulumi_aws.ec2", "kubernetes.client"])

@@ -7,8 +7,8 @@ import re
 
 import pytest
 
-from tests.unit.components.links.estate import estate, link
-from warren.components.links import build_link_definitions, describe_link_monitoring
+from tests.unit.components.link_definitions.estate import estate, link
+from warren.components.link_definitions import build_link_definitions, describe_link_monitoring
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.topology.users import User
 from warren.components.settings.rabbitmq.names import MAX_PATTERN_BYTES

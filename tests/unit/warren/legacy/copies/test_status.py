@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from warren.components.legacy.copies.link_kind import CopyLink
-from warren.components.links import LinkContext, describe_link_monitoring
+from warren.components.link_definitions import LinkContext, describe_link_monitoring
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from warren.components.links import LinkContext, describe_link_monitoring
+from warren.components.link_definitions import LinkContext, describe_link_monitoring
 from warren.components.settings.models.links import FederationLink
 from warren.components.settings.models.links.registry import list_link_kinds
 from warren.components.settings.models.topology.topology import Topology

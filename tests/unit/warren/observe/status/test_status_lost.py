@@ -10,8 +10,8 @@ import pytest
 
 from tests.unit.warren.observe.status.regions import Estate, estate, status_after_up
 from warren.components.legacy.copies.link_kind import CopyLink
-from warren.components.links import LinkContext as LinkEstate
-from warren.components.links import describe_link_monitoring
+from warren.components.link_definitions import LinkContext as LinkEstate
+from warren.components.link_definitions import describe_link_monitoring
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.shared.stack_outputs import (
     LinkOutputs,

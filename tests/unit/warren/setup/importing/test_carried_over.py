@@ -7,7 +7,7 @@ import pytest
 from tests.support.recorder import record
 from tests.unit.warren.setup.importing.command import FILES
 from tests.unit.warren.setup.importing.conversion import QUEUE, TARGET, converted
-from warren.components.links.external import add_external_definitions
+from warren.components.link_definitions.external import add_external_definitions
 from warren.components.program import build
 from warren.components.rabbitmq.broker import names
 from warren.components.roles.agent import agent

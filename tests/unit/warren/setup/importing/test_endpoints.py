@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from tests.unit.warren.setup.importing.brought_files import Import
 from tests.unit.warren.setup.importing.conversion import ONE_REGION, parameter
 from tests.unit.warren.setup.importing.generated import URI
-from warren.components.links.external import add_external_definitions
+from warren.components.link_definitions.external import add_external_definitions
 from warren.components.settings import parse
 from warren.components.topology import LinkDefinitions
 from warren.errors import WarrenError

@@ -1,0 +1,349 @@
+"""Validates a `VirtualHost`, and adds its definitions to each of its clusters."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any, cast
+
+import pulumi
+
+from warren.components.failover.group import FailoverGroup
+from warren.components.failover.omitted_standbys import OmittedMembers, warn_of_omitted_regions
+from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.rabbitmq.cluster_reference import (
+    ClusterFacts,
+    ClusterHandle,
+)
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.region import RegionResources
+from warren.components.regions.vhost_document import (
+    add_conversion,
+    build_vhost_document,
+    describe_region,
+)
+from warren.components.roles.agent import build_agent_configuration
+from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
+from warren.components.settings.keywords.validation import (
+    build_argument_error,
+)
+from warren.components.settings.models.arguments import VirtualHostArguments
+from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.settings.models.dr import Dr, list_exclusions
+from warren.components.settings.models.links import LinkBase
+from warren.components.settings.models.region import RegionBase
+from warren.components.settings.models.topology.topology import Topology, topology_in_region
+from warren.components.settings.models.topology.users import BUILT_IN_USERS
+from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.settings.rules.warnings import find_idle_producers, list_topology_warnings
+from warren.components.settings.validation.model import Finding, Loc
+from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.shared.argument_names import use_wording
+from warren.components.shared.internals import get_internals
+from warren.components.shared.sdk_internals import list_children
+from warren.components.shared.stack_outputs import parse_client_outputs
+from warren.components.state.claims import get_claims
+from warren.components.state.identity import Identity
+from warren.components.topology.declared import render_declared
+from warren.components.topology.given_passwords import check_passwords
+from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
+from warren.components.topology.owner_revision import build_vhost_revision
+from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
+from warren.components.topology.users import Users, UsersArgs
+from warren.components.virtual_host_parts.arguments import (
+    Cluster,
+    find_unreplicated,
+    list_brokers,
+    mark_given_passwords,
+    refer_to,
+    validate_clusters,
+    validate_users,
+)
+
+_CONVERSION = "convert_classic_queues"
+
+
+class VhostDefinitions:
+    """A valid vhost with its users. Nothing is registered before `create`.
+
+    Args:
+        lenders: the vhost that has declared a user first, by user; None where the caller gave no vhost.
+
+    Attributes:
+        vhost: its name in RabbitMQ.
+        clusters: its clusters, by name.
+        regions: those of its clusters that are in this program.
+        links: the links that the program has added so far, by name.
+        roles: the roles that those links were validated with.
+        parts: its resources, without those that a caller adds.
+
+    Raises:
+        ArgumentError: the arguments are wrong.
+    """
+
+    def __init__(
+        self,
+        identity: Identity,
+        clusters: Sequence[Cluster],
+        arguments: Mapping[str, Any],
+        passwords: Mapping[str, pulumi.Input[str]],
+        lenders: Mapping[str, VhostDefinitions | None],
+    ) -> None:
+        self._identity = identity
+        self.vhost: str = arguments.get("vhost") or identity.name
+        self.links: dict[str, LinkBase] = {}
+        self.roles: Dr | None = None
+        self.parts: list[pulumi.Resource] = []
+        self._is_converting = bool(arguments.get(_CONVERSION))
+        self._is_destroy_forced = bool(arguments.get("force_destroy"))
+        self._lenders = {user: lender for user, lender in lenders.items() if lender}
+
+        self._parser = self._describe_arguments(identity.given_name)
+        self._parser.refuse(validate_clusters(clusters))
+        self._index_clusters(clusters)
+        keywords = mark_given_passwords(arguments, passwords)
+        self.topology, self._checked = self._parse(self._parser, keywords)
+        users = self.topology.users
+        self._own_users = {name: user for name, user in users.items() if name not in lenders}
+        self._validate(passwords, lenders)
+        self._passwords = check_passwords(
+            "VirtualHost", identity.given_name, passwords, users, list_brokers(clusters)
+        )
+
+    def describe_inputs(self) -> dict[str, Any]:
+        """The definitions are secret, so a preview shows what they are made from."""
+        declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
+        inputs: dict[str, Any] = {"declared": render_declared(declared)}
+        if self._is_converting:
+            inputs[_CONVERSION] = True
+        return inputs
+
+    def list_lenders_parts(self) -> list[pulumi.Resource]:
+        return [part for lender in self._lenders.values() for part in lender.parts]
+
+    def create(self, component: pulumi.Resource) -> None:
+        self._users = Users(
+            self._identity.name,
+            UsersArgs(self._own_users, [], self._passwords, self.topology.password_generations),
+            pulumi.ResourceOptions(parent=component),
+        )
+        self._applied = {name: self._add_to_cluster(name, component) for name in self.clusters}
+        self.parts = list_children(component)
+        get_claims().additions += self.parts
+
+    def log_warnings(self, component: pulumi.Resource) -> None:
+        without_failover = [
+            refer_to(cluster).facts
+            for name, cluster in self.clusters.items()
+            if name not in self._groups
+        ]
+        warn_of_omitted_regions(without_failover, component)
+        with use_wording(self._parser.wording):
+            for text in list_topology_warnings(self.topology):
+                pulumi.log.warn(text, component)
+
+    def build_credentials(self, user: str, cluster: Cluster) -> pulumi.Output[Mapping[str, str]]:
+        """Returns a user's connection settings, which are known once the cluster has the user."""
+        reference = refer_to(cluster)
+        for key, value, known in (
+            ("user", user, self.topology.users),
+            ("cluster", reference.name, self.clusters),
+        ):
+            if value not in known:
+                finding = (key, describe_undeclared(key, value, known))
+                raise build_argument_error("VirtualHost.credentials", self.vhost, [finding])
+        entries = reference.facts.apply(
+            lambda facts: self._build_secret_entries(user, reference, facts)
+        )
+        applied = self._applied[reference.name].applied
+        return pulumi.Output.secret(applied.apply(lambda _: entries))
+
+    def _index_clusters(self, clusters: Sequence[Cluster]) -> None:
+        self.clusters = {refer_to(cluster).name: cluster for cluster in clusters}
+        self.regions: dict[str, RegionResources] = {}
+        self._groups: dict[str, FailoverGroup] = {}
+        for name, cluster in self.clusters.items():
+            if isinstance(cluster, RabbitMQCluster):
+                self.regions[name] = get_internals(cluster)
+                if cluster.failover is not None:
+                    self._groups[name] = get_internals(cluster.failover)
+
+    def _validate(
+        self, passwords: Mapping[str, object], lenders: Mapping[str, VhostDefinitions | None]
+    ) -> None:
+        omitted = OmittedMembers(self.vhost, self.clusters, self._groups.values())
+        self._elsewhere = omitted.elsewhere
+        self._parser.refuse(
+            [
+                *validate_users(self._own_users, passwords, self._elsewhere),
+                *self._validate_lenders(lenders),
+                *self._find_conflicts(),
+                *omitted.find_errors(),
+            ]
+        )
+        # A deployed vhost serves its other users, so it only gets a warning.
+        if not self._identity.urns:
+            self._parser.refuse(find_idle_producers(self.topology))
+
+    def _describe_arguments(self, name: str) -> StackArguments:
+        vhost = cast("object", self.vhost)  # not validated yet
+        root: Loc = ("topology", "vhosts", vhost if isinstance(vhost, str) else name)
+        places: dict[str, Loc] = {key: (*root, key) for key in Vhost.model_fields}
+        del places[_CONVERSION]  # its rule needs the roles, which the clusters' facts stand for
+        places |= {key: ("topology", key) for key in ("users", "password_generations")}
+        others = {"topology": {"vhosts": {root[-1]: {}}, "users": {}}}
+        names = {f"topology.vhosts.{root[-1]}.": "", "topology.": "", "broker.": "the cluster's "}
+        return StackArguments(
+            "VirtualHost", name, VirtualHostArguments, places, others, root, names=names
+        )
+
+    def _parse(
+        self, parser: StackArguments, arguments: Mapping[str, Any]
+    ) -> tuple[Topology, pulumi.Output[object]]:
+        """Returns the topology, and an Output that fails if it does not fit another stack's brokers."""
+
+        def parse(regions: Mapping[str, RegionBase], *, with_rules: bool = True) -> Topology:
+            others = {**parser.others, **describe_clusters(regions)}
+            return replace(parser, others=others, with_rules=with_rules).parse(arguments).topology
+
+        def parse_for_facts(facts: Mapping[str, ClusterFacts]) -> Topology:
+            parser.refuse(find_unreplicated(facts, is_converting=self._is_converting))
+            return parse({key: describe_region(key, known) for key, known in facts.items()})
+
+        if len(self.regions) == len(self.clusters):
+            known = {name: region.facts for name, region in self.regions.items()}
+            return parse_for_facts(known), pulumi.Output.from_input(None)
+        unknown = ExistingRegion(cloud="existing", context="unknown")
+        topology = parse(dict.fromkeys(self.clusters, unknown), with_rules=False)
+        facts = {key: refer_to(cluster).facts for key, cluster in self.clusters.items()}
+        return topology, pulumi.Output.all(**facts).apply(parse_for_facts)
+
+    def _validate_lenders(
+        self, lenders: Mapping[str, VhostDefinitions | None]
+    ) -> Iterator[Finding]:
+        for name, lender in lenders.items():
+            loc = ("users_from", name)
+            user = self.topology.users.get(name)
+            if user is None:
+                yield loc, "is not in users; write its role in this vhost there"
+            elif lender is None or name not in lender._own_users:
+                yield loc, f"should be the VirtualHost that has declared {name} first"
+            elif missing := sorted(self.clusters.keys() - lender.clusters.keys()):
+                yield (
+                    loc,
+                    f"{lender.vhost} is not in {missing[0]}, so neither is the user; add that cluster there",
+                )
+            elif user.is_operator:
+                yield (
+                    ("users", name, "role"),
+                    "is for the whole cluster; write producer, consumer or application",
+                )
+            elif (
+                user.model_fields_set - {"role", "vhosts", "permissions", "topics"}
+                or name in self.topology.password_generations
+            ):
+                yield (
+                    ("users", name),
+                    f"has its password, tags and limits from {lender.vhost}; write only its rights",
+                )
+
+    def _find_conflicts(self) -> Iterator[Finding]:
+        """Reports what this program has declared in a cluster already. The Job finds that of others."""
+        for key, cluster in self.regions.items():
+            own = cluster.settings.topology
+            if self.vhost in (*own.vhosts, *cluster.additions.vhosts):
+                yield "vhost", f"'{self.vhost}' is already declared in {key}; write another name"
+            for user in sorted(self._own_users.keys() & {*own.users, *cluster.additions.users}):
+                yield (
+                    ("users", user),
+                    f"is already declared in {key}; write another name, or name its vhost in users_from",
+                )
+
+    def _add_to_cluster(self, name: str, component: pulumi.Resource) -> OwnedDefinitions:
+        reference = refer_to(self.clusters[name])
+        region = self.regions.get(name)
+        topology = topology_in_region(self.topology, name)
+        if region:
+            region.additions.vhosts |= topology.vhosts
+            region.additions.users |= set(topology.users)
+            region.additions.warn_if_unwatched(component)
+        known = pulumi.Output.all(
+            reference.facts, self._users.shared, self._users.hashes, self._checked
+        )
+        document = known.apply(lambda values: self._render_document(name, *values[:3]))
+        if self._is_converting:
+            document = document.apply(lambda plain: add_conversion(plain, self.vhost))
+        applied = OwnedDefinitions(
+            f"{self._identity.name}-{name}",
+            OwnedDefinitionsArgs(
+                owner=OwnerName("vhost", [self.vhost]),
+                cluster=reference,
+                document=document,
+                agent_configuration=build_agent_configuration(reference.name, topology, []),
+                has_given_password=bool(self._passwords),
+                always={
+                    "operators": BUILT_IN_USERS,
+                    **({"regional": True} if self._elsewhere else {}),
+                },
+                on_removal={
+                    "fetched": {"vhost": self.vhost, "pattern": "^federation: "},
+                    "force_destroy": [self.vhost] if self._is_destroy_forced else [],
+                },
+            ),
+            reference.build_options(component),
+        )
+        if region:
+            region.additions.jobs.append(applied.job)
+        return applied
+
+    def _render_document(
+        self,
+        cluster: str,
+        facts: ClusterFacts,
+        passwords: Mapping[str, str],
+        hashes: Mapping[str, str],
+    ) -> dict[str, Any]:
+        """Returns a cluster's definitions, with their revision if another of the clusters can replace it."""
+
+        def build(name: str) -> dict[str, Any]:
+            return build_vhost_document(
+                topology_in_region(self.topology, name), facts, passwords, hashes, self._lenders
+            )
+
+        candidates = self.clusters.keys() & {*facts.candidates}
+        if not candidates > {cluster}:
+            return build(cluster)
+        documents = {name: build(name) for name in candidates}
+        region = self.regions.get(cluster)
+        exclusions = list_exclusions(region.settings.dr, Topology()) if region else {}
+        excluded = [vhost for vhost, patterns in exclusions.items() if patterns is None]
+        group = f"{facts.context.prefix}vhost/{self.vhost}"
+        return {
+            **documents[cluster],
+            "owner": {"revision": build_vhost_revision(group, documents, excluded)},
+        }
+
+    def _build_secret_entries(
+        self, user: str, reference: ClusterHandle, facts: ClusterFacts
+    ) -> pulumi.Output[Mapping[str, str]]:
+        names = BrokerNames(facts.context.namespace)
+        applications = self.topology.vhosts_by_application_user()
+        certificate = facts.broker.certificate
+        users = self._lenders.get(user, self)._users
+        args = UserSecretsArgs(
+            namespace=names.namespace,
+            labels={},
+            host=f"{names.client_service}.{names.namespace}.svc",
+            heartbeat=facts.broker.configuration.heartbeat,
+            passwords={key: value for key, value in users.shared.items() if key == user},
+            certificate_authority=reference.read("ca"),
+            vhosts=(self.vhost,),
+            applications=applications,
+            client=reference.read("client").apply(
+                lambda client: parse_client_outputs({**json.loads(client), "vhosts": applications})
+            ),
+            hashed=[user] if user in users.hashes else [],
+            global_ca=certificate.ca if certificate else None,
+        )
+        return pulumi.Output.from_input(cast("Mapping[str, str]", build_secret_entries(args)[user]))
