@@ -34,10 +34,6 @@ class Dns(DnsBase):
     Example:
         names = aws.Dns("names", clusters=[east, west], zone_id="Z0123456789ABC")
 
-    Attributes:
-        name: the global name, `amqp.<domain>`.
-        name_servers: the name servers to delegate the domain to; empty for an existing zone.
-
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
     """

@@ -35,10 +35,6 @@ class Dns(DnsBase):
     Example:
         names = azure.Dns("names", clusters=[east, west], checker_ranges=["192.0.2.0/24"])
 
-    Attributes:
-        name: the global name, `amqp.<domain>`.
-        name_servers: the name servers to delegate the domain to; empty for an existing zone.
-
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
     """

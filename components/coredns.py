@@ -23,16 +23,15 @@ class Dns(DnsBase):
 
         names = coredns.Dns("names", clusters=[east, west])
 
-    Attributes:
-        name: the global name, `amqp.<domain>`.
-        name_servers: the servers' addresses, to forward the domain to.
-
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
     """
 
     _ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(CorednsNaming)
     _CLOUD: ClassVar[str] = "coredns"
+
+    name_servers: pulumi.Output[Sequence[str]]
+    """The servers' addresses, to forward the domain to."""
 
     def __init__(
         self,

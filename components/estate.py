@@ -62,14 +62,6 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
             dr={"primary": "east", "standby": ["west"], "shape": "active-passive", "replicate": "queues"},
         )
 
-    Attributes:
-        regions: the brokers of each region.
-        ca: the CA certificate (PEM) that clients need to trust.
-        global_name: the name that follows the primary. It resolves only with `naming`.
-        name_servers: the name servers to delegate the domain to; empty without a new zone.
-        passwords: the passwords of applications' users, by name; secret.
-        reference: what another stack needs to add a vhost, by region. It has no secret.
-
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
         RefusedError: the update would destroy something that `accept_loss` does not name.
@@ -78,12 +70,19 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
     _ARGUMENTS: ClassVar[type[Model]] = EstateArguments
 
     regions: Mapping[str, RabbitMQCluster]
+    """The brokers of each region."""
     authority: CertificateAuthority
+    """The CA of all regions, to pass to a cluster that is linked with one of them."""
     ca: pulumi.Output[str]
+    """The CA certificate (PEM) that clients need to trust."""
     global_name: pulumi.Output[str]
+    """The name that follows the primary. It resolves only with `naming`."""
     name_servers: pulumi.Output[Sequence[str]]
+    """The name servers to delegate the domain to; empty without a new zone."""
     passwords: pulumi.Output[Mapping[str, str]]
+    """The passwords of applications' users, by name; secret."""
     reference: pulumi.Output[Mapping[str, Mapping[str, str]]]
+    """What another stack needs to add a vhost, by region. It has no secret."""
 
     def __init__(
         self,

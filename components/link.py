@@ -70,6 +70,8 @@ class Link(pulumi.ComponentResource):
     _ARGUMENTS: ClassVar[type[Model]]
 
     user: pulumi.Output[str]
+    """The user that the link logs in as in the source. With a `Failover` as an end each member has one, and
+    this is that of the first by name. With an `ExternalBroker`, that broker's user."""
 
     def _create(
         self,
@@ -277,10 +279,6 @@ class FederationLink(Link):
 
         FederationLink("orders", source=east, target=west, vhost=shop, exchanges="^orders$")
 
-    Attributes:
-        user: the user that the link logs in as in the source. With a `Failover` as an end each member has
-            one, and this is that of the first by name. With an `ExternalBroker`, that broker's user.
-
     Raises:
         ArgumentError: the arguments are wrong, or the vhost's links would loop; nothing is registered.
     """
@@ -319,10 +317,6 @@ class ShovelLink(Link):
             "billing", source=west, target=east, vhost=shop,
             mode="copy", source_exchange="billing", destination_queue="invoices",
         )
-
-    Attributes:
-        user: the user that the link logs in as in the source. With a `Failover` as an end each member has
-            one, and this is that of the first by name. With an `ExternalBroker`, that broker's user.
 
     Raises:
         ArgumentError: the arguments are wrong, or the vhost's links would loop; nothing is registered.

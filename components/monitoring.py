@@ -43,10 +43,6 @@ class Monitoring(pulumi.ComponentResource):
             receiver_secrets={"team": config.require_secret("slackUrl")},
         )
 
-    Attributes:
-        prometheus: Prometheus' URL inside the Kubernetes cluster; empty with the kind `operator`.
-        alertmanager: Alertmanager's URL there; empty with the kind `operator`.
-
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
     """
@@ -54,7 +50,9 @@ class Monitoring(pulumi.ComponentResource):
     _ARGUMENTS: ClassVar[type[Model]] = MonitoringArguments
 
     prometheus: pulumi.Output[str]
+    """Prometheus' URL inside the Kubernetes cluster; empty with the kind `operator`."""
     alertmanager: pulumi.Output[str]
+    """Alertmanager's URL there; empty with the kind `operator`."""
 
     def __init__(
         self,

@@ -4,27 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Generator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from typing import Any, ClassVar, Unpack
 
 import pulumi
 
-from warren.components.clouds import Cloud
 from warren.components.clouds.clusters.cluster_base import ManagedCluster
 from warren.components.failover.failover import Failover
 from warren.components.failover.member import describe_peer_record
 from warren.components.guards import guard_component
 from warren.components.rabbitmq.certificates import CertificateAuthority
-from warren.components.rabbitmq_cluster_parts.creation import complete_cluster, create_region
+from warren.components.rabbitmq_cluster_parts.creation import (
+    Creation,
+    complete_cluster,
+    create_region,
+)
 from warren.components.rabbitmq_cluster_parts.request import ClusterObjects, ClusterRequest
-from warren.components.regions.offering import offer_region
-from warren.components.regions.peer import Peer
-from warren.components.regions.region import RegionComponent, RegionResources
-from warren.components.regions.shared_parts import SharedParts
+from warren.components.regions.region import RegionComponent
 from warren.components.settings.models.arguments import ClusterArguments
 from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.internals import get_internals
-from warren.components.state.resources import CLUSTER, REGION
+from warren.components.state.resources import CLUSTER
 from warren.components.types import Input, RabbitMQClusterKeywords
 
 
@@ -36,17 +37,6 @@ class RabbitMQCluster(RegionComponent):
 
         east = RabbitMQCluster("east", allowed_sources=["10.0.0.0/16"], opts=ResourceOptions(provider=mine))
 
-    Attributes:
-        host: the address of the load balancer, or the one in `advertise`.
-        port: the AMQPS port at that address.
-        server_name: the name to verify in the brokers' certificate, whatever the address.
-        uri: the AMQPS URI, without credentials.
-        ca: the CA certificate (PEM) that clients need to trust.
-        namespace: the brokers' namespace.
-        passwords: the passwords of the users `admin` and `monitoring`, for the management API; secret.
-        reference: what another stack needs to add a vhost. It has no secret.
-        peer: what another stack needs to add a standby: an entry of `Failover`'s `peers`. It has no secret.
-
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
         RefusedError: the update would destroy something that `accept_loss` does not name.
@@ -55,16 +45,27 @@ class RabbitMQCluster(RegionComponent):
     _ARGUMENTS: ClassVar[type[Model]] = ClusterArguments
 
     host: pulumi.Output[str]
+    """The address of the load balancer, or the one in `advertise`."""
     port: pulumi.Output[int]
+    """The AMQPS port at that address."""
     server_name: pulumi.Output[str]
+    """The name to verify in the brokers' certificate, whatever the address."""
     uri: pulumi.Output[str]
+    """The AMQPS URI, without credentials."""
     ca: pulumi.Output[str]
+    """The CA certificate (PEM) that clients need to trust."""
     namespace: pulumi.Output[str]
+    """The brokers' namespace."""
     passwords: pulumi.Output[Mapping[str, str]]
+    """The passwords of the users `admin` and `monitoring`, for the management API; secret."""
     reference: pulumi.Output[Mapping[str, str]]
+    """What another stack needs to add a vhost. It has no secret."""
     peer: pulumi.Output[Mapping[str, Any]]
+    """What another stack needs to add a standby: an entry of `Failover`'s `peers`. It has no secret."""
     authority: CertificateAuthority
+    """The CA of its certificates, to pass to the clusters that it is linked with."""
     failover: Failover | None = None
+    """The `Failover` that it was given, if any."""
 
     def __init__(
         self,
@@ -93,14 +94,27 @@ class RabbitMQCluster(RegionComponent):
         """
         self.failover = failover
         objects = ClusterObjects(kubernetes, authority, failover, logins or {}, backup_password)
-        with _abandon_on_error(failover):
+        with self._prepare_creation(name, objects, arguments, opts) as creation:
+            super().__init__(creation.type_token, name, None, creation.options)
+            self._internals = creation.create_region(self)
+            self._publish_outputs(creation.outputs)
+
+    @contextmanager
+    def _prepare_creation(
+        self,
+        name: str,
+        objects: ClusterObjects,
+        arguments: Mapping[str, Any],
+        opts: pulumi.ResourceOptions | None,
+    ) -> Generator[Creation]:
+        """Validates the arguments, and guards the resources that are created meanwhile."""
+        with _abandon_on_error(objects.failover):
             request = ClusterRequest(name, objects, arguments, opts)
             with guard_component(
                 request.owner, request.context, request.settings, request.options
             ) as guarded:
-                super().__init__(CLUSTER, name, None, guarded)
-                self._internals = create_region(self, request)
-                self._publish_outputs(request.identity.outputs)
+                create = partial(create_region, request=request)
+                yield Creation(CLUSTER, guarded, create, request.identity.outputs)
             complete_cluster(self, request)
 
     def _publish_outputs(self, more_outputs: Mapping[str, Any]) -> None:
@@ -126,31 +140,6 @@ class RabbitMQCluster(RegionComponent):
                 **more_outputs,
             }
         )
-
-
-class EstateRegion(RabbitMQCluster):
-    """A region of an estate, which has validated and guards it. It keeps the type that its URNs have."""
-
-    def __init__(
-        self,
-        name: str,
-        stack: SharedParts,
-        cloud: Cloud,
-        peers: Mapping[str, Peer],
-        opts: pulumi.ResourceOptions,
-    ) -> None:
-        settings = stack.settings
-        RegionComponent.__init__(self, REGION, stack.context.resource_name(name), None, opts)
-        region = RegionResources(
-            self, name, stack.context, settings.regions[name], settings.mesh, cloud
-        )
-        region.is_in_estate = True
-        region.create_brokers(stack, peers)
-        peers = {**peers, name: region.as_peer}
-        region.create_services(stack, peers)
-        offer_region(region, stack.build_client_outputs(peers))
-        self._internals = region
-        self._publish_outputs({})
 
 
 @contextmanager

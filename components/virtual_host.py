@@ -31,10 +31,6 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
         shop = VirtualHost("shop", clusters=[east], queues={"work": {}}, users={"app": {"role": "consumer"}})
         Secret("mq", string_data=shop.credentials("app", east))
 
-    Attributes:
-        name: the vhost's name in RabbitMQ.
-        user_credentials: what `credentials` returns, by cluster and user; secret.
-
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
     """
@@ -42,7 +38,9 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
     _ARGUMENTS: ClassVar[type[Model]] = VirtualHostArguments
 
     name: pulumi.Output[str]
+    """The vhost's name in RabbitMQ."""
     user_credentials: pulumi.Output[Mapping[str, Mapping[str, Mapping[str, str]]]]
+    """What `credentials` returns, by cluster and user; secret."""
 
     def __init__(
         self,

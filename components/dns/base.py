@@ -60,19 +60,16 @@ ProviderLookup = Callable[[pulumi.InvokeOutputOptions], pulumi.Output[Any]]
 
 
 class DnsBase(pulumi.ComponentResource):
-    """A record for each cluster, and the global name `amqp.<domain>`.
-
-    Attributes:
-        name: the global name.
-        name_servers: the name servers to delegate the domain to; empty for an existing zone.
-    """
+    """A record for each cluster, and the global name `amqp.<domain>`."""
 
     _ARGUMENTS: ClassVar[type[Model]]
     _CLOUD: ClassVar[str]
     _PACKAGE: ClassVar[str] = "kubernetes"
 
     name: pulumi.Output[str]
+    """The global name, `amqp.<domain>`."""
     name_servers: pulumi.Output[Sequence[str]]
+    """The name servers to delegate the domain to; empty for an existing zone."""
 
     def _create(
         self,

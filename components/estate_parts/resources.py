@@ -12,10 +12,11 @@ from warren.components import __version__
 from warren.components.backup import create_buckets
 from warren.components.clouds import Cloud, build_naming
 from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, order_regions
+from warren.components.estate_parts.region import EstateRegion
 from warren.components.guards import Protection
 from warren.components.link_definitions import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
-from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
+from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.deferred import DeferredOutputs
 from warren.components.regions.estate_settings import (
     NAMING,

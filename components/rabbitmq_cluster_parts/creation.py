@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
-from typing import cast
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from typing import Any, cast
 
 import pulumi
 
@@ -31,6 +31,20 @@ from warren.components.state.claims import get_declarations
 from warren.components.topology import Users, UsersArgs
 
 _ClientOutputs = ClientOutputs[pulumi.Input[str]]
+
+
+@dataclass(frozen=True)
+class Creation:
+    """How the constructor of a `RabbitMQCluster` registers it, and creates its resources.
+
+    Attributes:
+        outputs: what the state records of the component, beside its addresses.
+    """
+
+    type_token: str
+    options: pulumi.ResourceOptions | None
+    create_region: Callable[[RegionComponent], RegionResources]
+    outputs: Mapping[str, Any]
 
 
 def create_region(component: RegionComponent, request: ClusterRequest) -> RegionResources:

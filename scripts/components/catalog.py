@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import ast
 import functools
 import inspect
+import itertools
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -14,6 +16,9 @@ from pydantic.json_schema import models_json_schema
 from provider.public_classes import CLASSES, VALUES, import_component
 
 Json = dict[str, Any]
+
+_KEPT_ARGUMENTS = ("authority", "failover")
+"""The attributes that are no outputs, since only Python has them."""
 
 
 @dataclass(frozen=True)
@@ -94,10 +99,29 @@ def _list_objects(component: type) -> Iterator[tuple[str, Entry]]:
             yield name, Entry(annotation, descriptions[name], parameter.default is parameter.empty)
 
 
+def read_attribute_docstrings(component: type) -> dict[str, Entry]:
+    """Returns the public attributes that an editor explains: those with a docstring below them."""
+    entries: dict[str, Entry] = {}
+    for base in reversed(component.__mro__):
+        if not base.__module__.startswith("warren."):
+            continue
+        definition = cast("ast.ClassDef", ast.parse(inspect.getsource(base)).body[0])
+        for pair in itertools.pairwise(definition.body):
+            match pair:
+                case (
+                    ast.AnnAssign(target=ast.Name(id=name), annotation=annotation),
+                    ast.Expr(value=ast.Constant(value=str(text))),
+                ) if not name.startswith("_"):
+                    entries[name] = Entry(ast.unparse(annotation), " ".join(text.split()))
+                case _:
+                    pass
+    return entries
+
+
 def _list_outputs(component: type) -> Iterator[tuple[str, Entry]]:
-    for name, description in read_section(component, "Attributes").items():
-        annotations = (vars(base).get("__annotations__", {}) for base in component.__mro__)
-        yield name, Entry(next(found[name] for found in annotations if name in found), description)
+    for name, entry in read_attribute_docstrings(component).items():
+        if name not in _KEPT_ARGUMENTS:
+            yield name, entry
 
 
 def list_choices(field: Json) -> list[Json]:

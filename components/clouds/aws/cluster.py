@@ -74,28 +74,6 @@ class Cluster(ManagedCluster):
             opts=pulumi.ResourceOptions(providers=[assumed]),
         )
 
-    Attributes:
-        provider: the Kubernetes provider of the cluster. Its objects wait until the nodes are ready.
-        kubeconfig: a kubeconfig without credentials, which signs in as the provider in `opts`; secret.
-        cluster_name: the cluster's name in the cloud, and that of the kubeconfig's only context.
-        egress: the address ranges (CIDR) of outgoing connections.
-        pods: the address ranges that only the cluster uses: those of Services. Pods have the VPC's.
-        volume_key: the ARN of the KMS key that the volume driver may use, for a StorageClass' `key`.
-        load_balancer_annotations: the annotations of a Service whose load balancer passes TCP through.
-        vpc_id: the ID of the VPC.
-        vpc_cidr: the VPC's primary address range, for the routes of a peer.
-        subnet_ids: the IDs of the private subnets, of nodes and pods.
-        public_subnet_ids: the IDs of the public subnets; in your VPC, those that you have passed.
-        route_table_ids: the IDs of the private subnets' route tables, to which you may add routes; empty in
-            your VPC.
-        security_group_id: the ID of the security group of the control plane and the nodes.
-        node_role_name: the name of the nodes' IAM role, to attach a policy to.
-        node_role_arn: the ARN of the nodes' IAM role.
-        cluster_arn: the cluster's ARN, for the trust policy of a role for EKS Pod Identity, whose agent runs.
-        oidc_issuer: the URL of the cluster's OIDC issuer, for IAM roles for service accounts. Those also need
-            an `iam.OpenIdConnectProvider` of yours.
-        eks_cluster: the EKS cluster.
-
     Raises:
         ArgumentError: the name or an argument is wrong.
     """
@@ -109,23 +87,42 @@ class Cluster(ManagedCluster):
     }
 
     provider: kubernetes.Provider
+    """The Kubernetes provider of the cluster. Its objects wait until the nodes are ready."""
     kubeconfig: pulumi.Output[str]
+    """A kubeconfig without credentials, which signs in as the provider in `opts`; secret."""
     cluster_name: str
+    """The cluster's name in the cloud, and that of the kubeconfig's only context."""
     egress: pulumi.Output[Sequence[str]]
+    """The address ranges (CIDR) of outgoing connections."""
     pods: pulumi.Output[Sequence[str]]
+    """The address ranges that only the cluster uses: those of Services. Pods have the VPC's."""
     volume_key: pulumi.Output[str]
+    """The ARN of the KMS key that the volume driver may use, for a StorageClass' `key`."""
     load_balancer_annotations: Mapping[str, pulumi.Input[str]]
+    """The annotations of a Service whose load balancer passes TCP through."""
     vpc_id: pulumi.Output[str]
+    """The ID of the VPC."""
     vpc_cidr: pulumi.Output[str]
+    """The VPC's primary address range, for the routes of a peer."""
     subnet_ids: pulumi.Output[Sequence[str]]
+    """The IDs of the private subnets, of nodes and pods."""
     public_subnet_ids: pulumi.Output[Sequence[str]]
+    """The IDs of the public subnets; in your VPC, those that you have passed."""
     route_table_ids: pulumi.Output[Sequence[str]]
+    """The IDs of the private subnets' route tables, to which you may add routes; empty in your VPC."""
     security_group_id: pulumi.Output[str]
+    """The ID of the security group of the control plane and the nodes."""
     node_role_name: pulumi.Output[str]
+    """The name of the nodes' IAM role, to attach a policy to."""
     node_role_arn: pulumi.Output[str]
+    """The ARN of the nodes' IAM role."""
     cluster_arn: pulumi.Output[str]
+    """The cluster's ARN, for the trust policy of a role for EKS Pod Identity, whose agent runs."""
     oidc_issuer: pulumi.Output[str]
+    """The URL of the cluster's OIDC issuer, for IAM roles for service accounts. Those also need an
+    `iam.OpenIdConnectProvider` of yours."""
     eks_cluster: eks.Cluster
+    """The EKS cluster."""
 
     def __init__(
         self,

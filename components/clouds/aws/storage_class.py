@@ -60,9 +60,6 @@ class StorageClass(StorageClassComponent):
         on_cluster = pulumi.ResourceOptions(providers=[cluster.provider])
         fast = aws.StorageClass("fast", iops=6000, throughput=250, key=cluster.volume_key, opts=on_cluster)
 
-    Attributes:
-        name: the name of the class. A resource that uses it is created after the class.
-
     Raises:
         ArgumentError: the name or an argument is wrong.
     """
@@ -70,6 +67,7 @@ class StorageClass(StorageClassComponent):
     _ARGUMENTS: ClassVar[type[Model]] = AwsStorageClassArguments
 
     name: pulumi.Output[str]
+    """The name of the class. A resource that uses it is created after the class."""
 
     def __init__(
         self,

@@ -77,26 +77,6 @@ class Cluster(ManagedCluster):
             opts=pulumi.ResourceOptions(providers=[provider]),
         )
 
-    Attributes:
-        provider: the Kubernetes provider of the cluster. Its objects wait until the nodes are ready.
-        kubeconfig: a kubeconfig without credentials, which signs in as the provider in `opts`; secret.
-        cluster_name: the cluster's name in the cloud, and that of the kubeconfig's only context.
-        egress: the address ranges (CIDR) of outgoing connections.
-        pods: the address ranges that only the cluster uses: those of Services and pods.
-        volume_key: the ID of the disk encryption set that the cluster may use, for a StorageClass' `key`.
-        load_balancer_annotations: the annotations of a Service whose load balancer passes TCP through.
-        resource_group: the name of the cluster's resource group, in which disks outlive the cluster.
-        node_resource_group: the name of the resource group in which AKS keeps nodes and load balancers.
-        virtual_network_id: the ID of the virtual network.
-        virtual_network_name: the name of the virtual network. A new one is in `resource_group`.
-        subnet_ids: the ID of the nodes' subnet in each zone.
-        cluster_principal_id: the principal of the control plane's identity, which manages disks and load
-            balancers.
-        kubelet_principal_id: the principal of the nodes' identity, which needs AcrPull on your registry.
-        cluster_id: the cluster's resource ID, as the scope of a role.
-        oidc_issuer: the URL of the cluster's OIDC issuer, for a federated credential of a workload identity.
-        aks_cluster: the AKS cluster.
-
     Raises:
         ArgumentError: the name or an argument is wrong.
     """
@@ -110,22 +90,39 @@ class Cluster(ManagedCluster):
     _PORTS_RULE: ClassVar[tuple[str, str]] = ("load-balancers", "Public ports")
 
     provider: kubernetes.Provider
+    """The Kubernetes provider of the cluster. Its objects wait until the nodes are ready."""
     kubeconfig: pulumi.Output[str]
+    """A kubeconfig without credentials, which signs in as the provider in `opts`; secret."""
     cluster_name: str
+    """The cluster's name in the cloud, and that of the kubeconfig's only context."""
     egress: pulumi.Output[Sequence[str]]
+    """The address ranges (CIDR) of outgoing connections."""
     pods: pulumi.Output[Sequence[str]]
+    """The address ranges that only the cluster uses: those of Services and pods."""
     volume_key: pulumi.Output[str]
+    """The ID of the disk encryption set that the cluster may use, for a StorageClass' `key`."""
     load_balancer_annotations: Mapping[str, pulumi.Input[str]]
+    """The annotations of a Service whose load balancer passes TCP through."""
     resource_group: pulumi.Output[str]
+    """The name of the cluster's resource group, in which disks outlive the cluster."""
     node_resource_group: pulumi.Output[str]
+    """The name of the resource group in which AKS keeps nodes and load balancers."""
     virtual_network_id: pulumi.Output[str]
+    """The ID of the virtual network."""
     virtual_network_name: pulumi.Output[str]
+    """The name of the virtual network. A new one is in `resource_group`."""
     subnet_ids: pulumi.Output[Sequence[str]]
+    """The ID of the nodes' subnet in each zone."""
     cluster_principal_id: pulumi.Output[str]
+    """The principal of the control plane's identity, which manages disks and load balancers."""
     kubelet_principal_id: pulumi.Output[str]
+    """The principal of the nodes' identity, which needs AcrPull on your registry."""
     cluster_id: pulumi.Output[str]
+    """The cluster's resource ID, as the scope of a role."""
     oidc_issuer: pulumi.Output[str]
+    """The URL of the cluster's OIDC issuer, for a federated credential of a workload identity."""
     aks_cluster: containerservice.ManagedCluster
+    """The AKS cluster."""
 
     def __init__(
         self,

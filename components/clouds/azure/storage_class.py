@@ -76,9 +76,6 @@ class StorageClass(StorageClassComponent):
         on_cluster = pulumi.ResourceOptions(providers=[cluster.provider])
         fast = azure.StorageClass("fast", sku="PremiumV2_LRS", iops=6000, opts=on_cluster)
 
-    Attributes:
-        name: the name of the class. A resource that uses it is created after the class.
-
     Raises:
         ArgumentError: the name or an argument is wrong.
     """
@@ -86,6 +83,7 @@ class StorageClass(StorageClassComponent):
     _ARGUMENTS: ClassVar[type[Model]] = AzureStorageClassArguments
 
     name: pulumi.Output[str]
+    """The name of the class. A resource that uses it is created after the class."""
 
     def __init__(
         self,

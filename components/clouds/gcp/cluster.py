@@ -81,23 +81,6 @@ class Cluster(ManagedCluster):
             opts=pulumi.ResourceOptions(providers=[provider]),
         )
 
-    Attributes:
-        provider: the Kubernetes provider of the cluster. Its objects wait until the nodes are ready.
-        kubeconfig: a kubeconfig without credentials, which signs in as the provider in `opts`; secret.
-        cluster_name: the cluster's name in the cloud, and that of the kubeconfig's only context.
-        egress: the address ranges (CIDR) of outgoing connections.
-        pods: the address ranges that only the cluster uses: that of pods.
-        volume_key: the ID of the Cloud KMS key that disks may use, for a StorageClass' `key`.
-        load_balancer_annotations: the annotations of a Service whose load balancer passes TCP through.
-        vpc_id: the ID of the VPC network.
-        subnet_id: the ID of the nodes' subnet.
-        node_tag: the nodes' network tag, as the target of a firewall rule.
-        node_service_account: the email address of the nodes' service account, which pulls the images.
-        workload_pool: the pool of Workload Identity, as in the member
-            `serviceAccount:POOL[NAMESPACE/NAME]`.
-        cluster_id: the cluster's ID.
-        gke_cluster: the GKE cluster.
-
     Raises:
         ArgumentError: the name or an argument is wrong.
     """
@@ -107,19 +90,33 @@ class Cluster(ManagedCluster):
     _NETWORK_ARGUMENTS: ClassVar[Mapping[str, str]] = {"vpc": "vpc_id"}
 
     provider: kubernetes.Provider
+    """The Kubernetes provider of the cluster. Its objects wait until the nodes are ready."""
     kubeconfig: pulumi.Output[str]
+    """A kubeconfig without credentials, which signs in as the provider in `opts`; secret."""
     cluster_name: str
+    """The cluster's name in the cloud, and that of the kubeconfig's only context."""
     egress: pulumi.Output[Sequence[str]]
+    """The address ranges (CIDR) of outgoing connections."""
     pods: pulumi.Output[Sequence[str]]
+    """The address ranges that only the cluster uses: that of pods."""
     volume_key: pulumi.Output[str]
+    """The ID of the Cloud KMS key that disks may use, for a StorageClass' `key`."""
     load_balancer_annotations: Mapping[str, pulumi.Input[str]]
+    """The annotations of a Service whose load balancer passes TCP through."""
     vpc_id: pulumi.Output[str]
+    """The ID of the VPC network."""
     subnet_id: pulumi.Output[str]
+    """The ID of the nodes' subnet."""
     node_tag: pulumi.Output[str]
+    """The nodes' network tag, as the target of a firewall rule."""
     node_service_account: pulumi.Output[str]
+    """The email address of the nodes' service account, which pulls the images."""
     workload_pool: pulumi.Output[str]
+    """The pool of Workload Identity, as in the member `serviceAccount:POOL[NAMESPACE/NAME]`."""
     cluster_id: pulumi.Output[str]
+    """The cluster's ID."""
     gke_cluster: container.Cluster
+    """The GKE cluster."""
 
     def __init__(
         self,

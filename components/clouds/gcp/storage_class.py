@@ -53,9 +53,6 @@ class StorageClass(StorageClassComponent):
         on_cluster = pulumi.ResourceOptions(providers=[cluster.provider])
         fast = gcp.StorageClass("fast", type="pd-ssd", key=cluster.volume_key, opts=on_cluster)
 
-    Attributes:
-        name: the name of the class. A resource that uses it is created after the class.
-
     Raises:
         ArgumentError: the name or an argument is wrong.
     """
@@ -63,6 +60,7 @@ class StorageClass(StorageClassComponent):
     _ARGUMENTS: ClassVar[type[Model]] = GcpStorageClassArguments
 
     name: pulumi.Output[str]
+    """The name of the class. A resource that uses it is created after the class."""
 
     def __init__(
         self,

@@ -47,10 +47,6 @@ class CertificateAuthority(pulumi.ComponentResource):
         ca = CertificateAuthority("ca")
         ours = CertificateAuthority("ours", certificate=root_pem, private_key=config.require_secret("caKey"))
 
-    Attributes:
-        certificate: the CA certificate (PEM), which clients need to trust.
-        private_key: the CA key (PEM); secret.
-
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
     """
@@ -58,7 +54,9 @@ class CertificateAuthority(pulumi.ComponentResource):
     _ARGUMENTS: ClassVar[type[Model]] = AuthorityArguments
 
     certificate: pulumi.Output[str]
+    """The CA certificate (PEM), which clients need to trust."""
     private_key: pulumi.Output[str]
+    """The CA key (PEM); secret."""
 
     def __init__(
         self,

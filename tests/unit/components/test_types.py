@@ -8,6 +8,7 @@ from typing import get_type_hints
 import pytest
 
 from provider.public_classes import CLASSES, VALUES, import_component
+from scripts.components.catalog import read_attribute_docstrings
 from warren.components import types
 
 
@@ -18,6 +19,15 @@ def test_type_hints_resolve_at_run_time(name):
     assert inspect.get_annotations(component, eval_str=True)
     (keywords,) = get_type_hints(component.__init__)["arguments"].__args__
     assert get_type_hints(keywords).keys() == component._ARGUMENTS.model_fields.keys()
+
+
+@pytest.mark.parametrize("name", CLASSES)
+def test_each_output_has_a_docstring_that_an_editor_shows(name):
+    component = import_component(name)
+    ours = [base for base in component.__mro__ if base.__module__.startswith("warren.")]
+    public = {key for base in ours for key in inspect.get_annotations(base) if key[0] != "_"}
+    assert public
+    assert read_attribute_docstrings(component).keys() == public
 
 
 def test_required_keys_are_known_at_run_time():
