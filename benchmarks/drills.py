@@ -1,4 +1,4 @@
-"""The topology that `warren drill` needs (docs/disaster-recovery.md, "A drill")."""
+"""The topology that `warren drill` needs (docs/drills.md, "A drill")."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ def refuse_other_cluster(region: str, uid: str, remedy: str) -> pulumi.ResourceO
             f"{region}: the brokers' namespace is deployed, and would be created anew, without its messages. "
             "Its Kubernetes provider may lead to another cluster than before: pass the former provider in "
             "opts. If the cluster was rebuilt, run `pulumi refresh` first; for a region that was lost, see "
-            f"docs/disaster-recovery.md#the-region-is-gone-for-good. {remedy}"
+            f"docs/failback.md#the-region-is-gone-for-good. {remedy}"
         )
 
     hook = pulumi.ResourceHook(

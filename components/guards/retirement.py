@@ -45,5 +45,5 @@ def validate_removals(state: DeployedState, removed: Collection[str]) -> Iterato
             yield (
                 f"{key.name} is lost, so Pulumi can't delete its objects. If it is gone for good, keep it "
                 f'in lost for one update with "region/{key.name}" in its accept_loss, and remove it in '
-                "the next: see docs/disaster-recovery.md#the-region-is-gone-for-good"
+                "the next: see docs/failback.md#the-region-is-gone-for-good"
             )

@@ -10,7 +10,7 @@ from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import OwnStack, consume, name_messages, publish
-from tests.support.pages import read_section
+from tests.support.pages import ROOT
 from warren.lab.restic import RESTIC
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
@@ -53,7 +53,7 @@ shop = mq.VirtualHost(
 pulumi.export("user", shop.credentials("app", clusters[0]))
 """
 QUEUE = "orders.work"
-RUNBOOK = read_section("docs/disaster-recovery.md", "The state is lost")
+RUNBOOK = (ROOT / "docs/lost-state.md").read_text("utf-8")
 BRING_BACK, LET_IN, LINKS, COUNT = re.findall(r"^```\w+\n(.*?)^```", RUNBOOK, re.M | re.S)
 
 

@@ -133,7 +133,7 @@ def plan_upgrade(
         procedure.notes.append(
             f"Fencing is on by default with RabbitMQ {target.series}. The upgrade keeps it off with "
             f"`dr.fence: false`. Afterwards, remove that key and run `{suggest_command('warren up')}` "
-            "(docs/fencing.md)."
+            "(docs/roles.md)."
         )
     for brokers in flagged if enable_flags else ():
         procedure.add(

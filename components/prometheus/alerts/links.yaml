@@ -214,7 +214,7 @@
     Queues of this region hold messages that the standby lacks, so it is not ready.
   remedy: "`warren status` names the queues, and says why each is unprotected."
   runbook: |
-    [Protect them](disaster-recovery.md#messages-that-no-standby-has), or consume them. What the settings leave out
+    [Protect them](replication.md#messages-that-no-standby-has), or consume them. What the settings leave out
     on purpose does not count, nor do messages that were not examined yet. A closed region does not alert.
 
 - alert: LinkDown

@@ -1,7 +1,7 @@
-# The rules of fenced regions, from the agent's metrics (docs/fencing.md). ../templates.py has the format of this file.
+# The rules of fenced regions, from the agent's metrics (docs/roles.md). ../templates.py has the format of this file.
 
 - section: Roles
-  introduction: These alerts exist only where `dr.fence` is on ([fencing.md](fencing.md)).
+  introduction: These alerts exist only where `dr.fence` is on ([roles.md](roles.md)).
 
 - record: warren:region_open
   expr: max(warren_region_open{job="warren-warden"})
@@ -19,8 +19,8 @@
   summary: The region is primary and refuses connections of applications
   description: No region takes applications' messages.
   remedy: >-
-    `warren status` says why: most often all its brokers have restarted and no other region answers. docs/fencing.md has
-    what can be done about it.
+    `warren status` says why: most often all its brokers have restarted and no other region answers. See
+    docs/disaster-recovery.md#the-primary-stays-closed.
 
 - alert: FenceUnattended
   expr: absent(warren:region_open)
@@ -37,7 +37,7 @@
         kubectl --namespace rabbitmq logs rabbitmq-0 -c warden
 
     Brokers that restart refuse connections and do not become ready, so a rolling restart stops at the first one
-    ([fencing.md](fencing.md#what-closed-means)).
+    ([roles.md](roles.md#what-closed-means)).
 
 - alert: ClosedRegionReached
   expr: sum(increase(warren_region_published_while_closed_total{job="warren-warden"}[5m])) > 0
@@ -196,7 +196,7 @@
   severity: warning
   summary: No drill has passed for ${thresholds.drill_age}
   description: Only a drill shows that another region can take over.
-  remedy: Run `warren drill`; docs/disaster-recovery.md says what it does to applications.
+  remedy: Run `warren drill`; docs/drills.md says what it does to applications.
   runbook: |2
         warren drill --stack prod --to west
 

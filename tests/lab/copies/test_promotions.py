@@ -48,7 +48,7 @@ def test_commands_of_the_replay_page_empty_a_returned_region(stack: Copied) -> N
     poll_until(lambda: not stack.in_the_way(*back), lambda: stack.in_the_way(*back))
     for line in runbook_commands(REPLAY):
         region = line.partition("--region ")[2].split()[0]
-        run_runbook_command(stack, line, region, page=REPLAY)
+        run_runbook_command(stack, line, region, pages=REPLAY)
     assert messages_in(stack, "east", QUEUE) == 0
 
 

@@ -1,4 +1,4 @@
-"""The commands of docs/disaster-recovery.md and docs/replay.md, run as they stand there."""
+"""The commands of the pages on failovers, failbacks and drills, and of docs/replay.md, run as written."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 from tests.lab.conftest import ROOT
 from tests.lab.fenced import ARGUMENTS, Roles
 
-RUNBOOK, REPLAY = ROOT / "docs" / "disaster-recovery.md", ROOT / "docs" / "replay.md"
+RUNBOOK, REPLAY = ("disaster-recovery.md", "failback.md", "drills.md"), ("replay.md",)
 GLASS = "CONTEXT-OF-WEST"
 RAN: set[str] = set()
 ANSWERS = {"status": (0, 1), "drill": (0, 4)}
@@ -21,15 +21,20 @@ ANSWERS = {"status": (0, 1), "drill": (0, 4)}
 it may be on a machine that is busy. What a drill has to come to is held in `replication`."""
 
 
-def runbook_commands(page: Path = RUNBOOK) -> list[str]:
+def runbook_commands(pages: tuple[str, ...] = RUNBOOK) -> list[str]:
     """The commands that stand on lines of their own, without what is said of them."""
-    text = page.read_text("utf-8")
+    text = "".join((ROOT / "docs" / page).read_text("utf-8") for page in pages)
     lines = re.findall(r"^    ((?:warren|python) .+)$", text, re.MULTILINE)
     return [line.partition(" #")[0].strip() for line in lines]
 
 
 def run_runbook_command(
-    stack: Roles, line: str, typed: str = "", *, where: Path | None = None, page: Path = RUNBOOK
+    stack: Roles,
+    line: str,
+    typed: str = "",
+    *,
+    where: Path | None = None,
+    pages: tuple[str, ...] = RUNBOOK,
 ) -> str:
     """Runs a command of the page; what it said.
 
@@ -38,9 +43,9 @@ def run_runbook_command(
         line: as it stands there.
         typed: the region's name, where it is asked for.
         where: the working directory, if it is not the project's.
-        page: the page that has the command.
+        pages: the pages of which one has the command.
     """
-    assert line in runbook_commands(page), f"{page.name} does not say: {line}"
+    assert line in runbook_commands(pages), f"none of {pages} says: {line}"
     RAN.add(line)
     words = shlex.split(line)
     module, rest = ("warren", words[1:]) if words[0] == "warren" else (words[2], words[3:])

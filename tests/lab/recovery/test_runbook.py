@@ -1,4 +1,4 @@
-"""Every command of docs/disaster-recovery.md, as it stands there, on an estate that is in that situation.
+"""Every command of the runbook, the failback and the drills, as written, each in its situation.
 
 The tests build on one another, in their order. Where a person types the region's name, a terminal does.
 """

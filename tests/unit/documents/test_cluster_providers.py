@@ -13,7 +13,7 @@ from warren.cli.init import init
 from warren.plan.comparison.description import describe_project
 from warren.project.project import read_project
 
-*_FUNCTIONS, BROKERS = read_blocks("docs/cluster-providers.md", "python")
+*_FUNCTIONS, BROKERS = read_blocks("docs/clusters.md", "python")
 FUNCTIONS = dict(zip(("kubeconfig", "stack", "eks"), _FUNCTIONS, strict=True))
 REGIONS = ("east", "west")
 

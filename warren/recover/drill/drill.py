@@ -136,7 +136,7 @@ class Drill:
         if client is not None and user in client.vhosts and user not in outputs.users:
             raise WarrenError(
                 f"The probe can't log in as '{user}': the stack only has the hash of its password.",
-                "Declare a user for the drill only, with the role application (docs/disaster-recovery.md). "
+                "Declare a user for the drill only, with the role application (docs/drills.md). "
                 f"For a user of a VirtualHost, set {password_variable(user)}.",
                 2,
             )
@@ -144,7 +144,7 @@ class Drill:
             user_names = ", ".join(sorted(client.vhosts)) if client else "unknown"
             raise WarrenError(
                 f"There is no user '{user}' for the probe.",
-                "Declare one for the drill only, with the role application (docs/disaster-recovery.md). "
+                "Declare one for the drill only, with the role application (docs/drills.md). "
                 f"Users: {user_names}.",
                 2,
             )
@@ -185,7 +185,7 @@ class Drill:
                 raise WarrenError(
                     f"Exchange {place.exchange} in vhost {place.vhost} of {one} does not reach {other} for "
                     f"queue {place.queue}, so the probe could not detect lost messages.",
-                    "Declare an exchange and a queue for the drill only (docs/disaster-recovery.md), or "
+                    "Declare an exchange and a queue for the drill only (docs/drills.md), or "
                     "choose others with --vhost, --exchange and --queue.",
                     2,
                 )

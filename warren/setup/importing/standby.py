@@ -194,6 +194,6 @@ def _choose_fencing(settings: Settings, notes: Notes) -> dict[str, Any]:
     notes.add_change(
         ("dr", "fence"),
         f"off, since a standby could not refuse the clients of {', '.join(causes)}. `warren failover` "
-        "needs fencing: docs/fencing.md",
+        "needs fencing: docs/roles.md",
     )
     return {"fence": False}

@@ -39,7 +39,7 @@ def _list_remedies(*, is_down: bool) -> dict[str, str]:
         ),
         r"already exists in the cluster": (
             "Another deployment created it. If that was this stack, and its state is lost or outdated, "
-            "see docs/disaster-recovery.md#the-state-is-lost. Otherwise another stack "
+            "see docs/lost-state.md. Otherwise another stack "
             "or component has its brokers there: leave that one as it is, and give the new one a namespace "
             "of its own (`warren:namespace`, or the argument `namespace`). For a namespace that was created "
             "for these brokers, write `existing_namespace: true` in its region."

@@ -3,7 +3,7 @@
  * warren_agent_role_lost. East is primary at epoch 1, and west is its standby.
  *
  * A person may declare the other region lost, and may promote a region, at any time. So the model allows two
- * open regions, as docs/fencing.md does. It checks what a restart adds to that:
+ * open regions, as docs/roles.md does. It checks what a restart adds to that:
  *   only_if_silent_since  a region opens alone only if the other was declared lost, and was not heard since;
  *   never_beside_a_known_successor  a replaced primary does not open while the network is whole;
  *   always_when_lost      a primary opens when it has listened, if the other is declared lost and silent.
