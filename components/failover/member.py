@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 import pulumi
@@ -22,6 +23,10 @@ from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.models.region import PRIMARY_PORT
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
+from warren.components.settings.rules.private_networks import (
+    is_reached_privately,
+    list_public_egress_warnings,
+)
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.rules.tested_series import list_series_warnings
 from warren.components.shared.argument_names import Wording, use_wording
@@ -137,6 +142,8 @@ class Member:
             _warn(list_automatic_failover_warnings, settings)
             _warn(list_window_warnings, settings)
             _warn(list_series_warnings, settings)
+            local = settings.regions.keys() - self._peers.keys()
+            _warn(partial(list_public_egress_warnings, regions=local), settings)
             get_claims().call_at_end(lambda: _warn_of_synchronous_queues(cluster))
         self._members.add(region, cluster.as_peer, cluster.outputs(settings.dr.role(region)))
 
@@ -168,12 +175,14 @@ def describe_peer_record(
     broker = cluster.broker
     spec = settings.regions[cluster.region]
     digest = cluster.authority.certificate.apply(member_rules.compute_ca_digest)
+    # The members of a private cluster are taken to be private too.
+    network = spec.list_new_network_ranges() if is_reached_privately(spec) else ()
     record: dict[str, Any] = {
         "host": broker.host,
         "cluster_name": cluster.context.cluster_name(cluster.region),
         "port": broker.port,
         "primary_port": PRIMARY_PORT if spec.advertise is None else spec.advertise.primary_port,
-        "egress": as_input_list(cluster.cloud.egress),
+        "egress": as_input_list([*cluster.cloud.egress, *network]),
         "allowed_sources": as_input_list(cluster.admitted),
         "replicas": spec.broker.replicas,
         "domain": settings.domain,

@@ -21,7 +21,17 @@ from warren.components.shared.sdk_internals import is_registering_transform
 from warren.components.shared.stack_outputs import RegionOutputs, serialize_outputs
 from warren.components.state.claims import explain_error, get_claims
 
-_FIELDS = ("egress", "ranges", "host", "port", "heartbeat", "protocols", "hosts", "outputs")
+_FIELDS = (
+    "egress",
+    "network",
+    "ranges",
+    "host",
+    "port",
+    "heartbeat",
+    "protocols",
+    "hosts",
+    "outputs",
+)
 _PAUSE_SECONDS = 0.05
 _PAUSES_UNTIL_WARNING = 600
 _PAUSES = 40
@@ -68,6 +78,7 @@ class Members:
         fields = self._fields[name]
         return Peer(
             [Pending(f"the egress of {name}", fields["egress"], 0)],
+            [Pending(f"the network of {name}", fields["network"], 0)],
             [Pending(f"the address of {name}", fields["ranges"], 0)],
             Endpoint(
                 fields["host"],
@@ -90,6 +101,7 @@ class Members:
             endpoint = peer.endpoint
             values = (
                 as_input_list(peer.egress),
+                as_input_list(peer.network),
                 as_input_list(peer.load_balancer_ranges),
                 endpoint.host,
                 endpoint.port,

@@ -13,14 +13,16 @@ from warren.components.failover.group import FailoverGroup, describe_stand_in
 from warren.components.link_definitions.external_login import ExternalLogin
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
+from warren.components.regions.peer import list_private_sources
 from warren.components.regions.region import RegionResources
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY
 from warren.components.settings.models.region import RegionBase
+from warren.components.settings.rules.private_networks import is_reached_privately
 from warren.components.settings.validation.model import Finding
-from warren.components.settings.validation.open_ranges import list_uncovered_ranges
+from warren.components.settings.validation.open_ranges import has_overlap, list_uncovered_ranges
 from warren.components.shared.inputs import apply_inputs
 from warren.components.shared.internals import HasInternals, get_internals
 from warren.components.virtual_host import VirtualHost
@@ -104,25 +106,30 @@ def check_admission(pair: LinkPair, parser: StackArguments) -> pulumi.Output[obj
     source = pair.source
     target = pair.target
     firewall = source.additions.firewall
-    if firewall and (
-        target.region in source.settings.regions or firewall.admit_ranges(target.cloud.egress)
-    ):
+    spec = source.settings.regions[source.region]
+    network = list(target.as_peer.network) if is_reached_privately(spec) else []
+    sources = [*target.cloud.egress, *list_private_sources(spec, network)]
+    if firewall and (target.region in source.settings.regions or firewall.admit_ranges(sources)):
         return pulumi.Output.from_input(None)
     owner = f"RabbitMQCluster({source.region!r})"
     if source.is_in_estate:
         owner = f"the estate's region {source.region}"
 
-    def check(allowed: Sequence[str], egress: Sequence[str]) -> None:
+    def check(allowed: Sequence[str], egress: Sequence[str], network: Sequence[str]) -> None:
+        kind, missing = "egress", list_uncovered_ranges(egress, allowed)
+        if network:
+            # The target's nodes may use only a part of its network.
+            kind, missing = "network", [] if has_overlap(network, allowed) else network
         parser.refuse(
             (
                 "source",
-                f"{source.region} does not let in {missing}, the egress of {target.region}; add that range "
+                f"{source.region} does not let in {cidr}, the {kind} of {target.region}; add that range "
                 f"to the allowed_sources of {owner}",
             )
-            for missing in list_uncovered_ranges(egress, allowed)
+            for cidr in missing
         )
 
-    ranges = (list(source.admitted), list(target.cloud.egress))
+    ranges = (list(source.admitted), list(target.cloud.egress), network)
     return pulumi.Output.from_input(apply_inputs(check, *ranges))
 
 

@@ -10,7 +10,11 @@ import pulumi
 from warren.components.clouds import Cloud
 from warren.components.settings.models.broker.broker import enabled_protocol_ports as protocol_ports
 from warren.components.settings.models.region import RegionBase
+from warren.components.settings.rules.private_networks import is_reached_privately
+from warren.components.settings.validation.open_ranges import list_uncovered_ranges
 from warren.components.shared.client_settings import Endpoint
+from warren.components.shared.inputs import apply_inputs
+from warren.components.shared.pending import Pending
 
 
 @dataclass(frozen=True)
@@ -19,12 +23,14 @@ class Peer:
 
     Attributes:
         egress: the address ranges of its outgoing connections.
+        network: the address ranges from which it reaches a private address, if warren creates its network.
         load_balancer_ranges: the address ranges of its load balancer, which are known before it exists.
         endpoint: where clients connect.
         hosts: where links connect, at the endpoint's port. Any of them works.
     """
 
     egress: Sequence[pulumi.Input[str]]
+    network: Sequence[str]
     load_balancer_ranges: Sequence[pulumi.Input[str]]
     endpoint: Endpoint[pulumi.Input[str]]
     hosts: pulumi.Input[Sequence[str]]
@@ -42,6 +48,15 @@ def list_ports(peers: Sequence[Peer]) -> list[pulumi.Input[int]]:
     return [*known, *(port for port in ports if not isinstance(port, int))]
 
 
+def list_private_sources(region: RegionBase, networks: Sequence[str]) -> list[str]:
+    """Returns the linked regions' `networks` that a region has to admit beyond its `allowed_sources`."""
+    if not networks or not is_reached_privately(region):
+        return []
+    allowed = list(region.broker.service.allowed_sources)
+    missing = apply_inputs(list_uncovered_ranges, list(networks), allowed)
+    return [Pending(networks[0], missing, 0)] if isinstance(missing, pulumi.Output) else missing
+
+
 def describe_peer(
     server_name: str,
     settings: RegionBase,
@@ -56,6 +71,7 @@ def describe_peer(
     protocols = protocol_ports(settings.broker)
     return Peer(
         cloud.egress,
+        settings.list_new_network_ranges(),
         [pulumi.Output.concat(address, "/32") for address in reserved] or [range_],
         Endpoint(host, port, server_name, heartbeat, protocols or None),
         hosts,

@@ -29,7 +29,7 @@ from warren.components.rabbitmq.broker.names import BROKER, PRIMARY_PORT, Broker
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHandle
 from warren.components.regions.namespace import create_namespace_or_marker
-from warren.components.regions.peer import Peer, describe_peer, list_ports
+from warren.components.regions.peer import Peer, describe_peer, list_ports, list_private_sources
 from warren.components.regions.services import RegionServices, create_services
 from warren.components.regions.shared_parts import SharedParts
 from warren.components.regions.vhosts_and_links import Additions
@@ -231,6 +231,7 @@ class RegionResources:
         ranges: list[pulumi.Input[str]] = [
             *self._spec.broker.service.allowed_sources,
             *(range_ for peer in linked for range_ in peer.egress),
+            *list_private_sources(self._spec, [cidr for peer in linked for cidr in peer.network]),
             *health_checker_ranges(settings.naming),
         ]
         if firewall := self.additions.firewall:

@@ -240,6 +240,14 @@ class RegionBase(Model):
         """
         raise TypeError(f"cloud '{self.cloud}' has no accounts")
 
+    def list_new_network_ranges(self) -> Sequence[str]:
+        """Returns the address ranges of the nodes and pods, if the stack creates the region's network."""
+        return ()
+
+    def list_given_egress(self) -> Sequence[str]:
+        """Returns the address ranges that the settings give for the region's outgoing connections."""
+        return ()
+
     def count_egress_ranges(self) -> int:
         """Counts address ranges of the region's outgoing connections; 0 if unknown."""
         return 0

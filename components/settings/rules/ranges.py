@@ -12,12 +12,14 @@ from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.models.naming import health_checker_ranges
 from warren.components.settings.models.region import AMQPS_PORT, PRIMARY_PORT, RegionBase
 from warren.components.settings.models.stack import Settings
+from warren.components.settings.rules.private_networks import count_private_sources
 from warren.components.settings.validation.model import (
     Finding,
     Loc,
     format_key_path,
     prefix_findings,
 )
+from warren.components.settings.validation.open_ranges import has_overlap
 from warren.components.shared.argument_names import name_key
 
 Range = tuple[Loc, str]
@@ -53,7 +55,7 @@ def _find_first_overlap(
     """Reports only the first overlap of each range."""
     loc, cidr = one
     for other_loc, other in others:
-        if _has_overlap(cidr, other):
+        if has_overlap([cidr], [other]):
             free = _find_free_range(cidr, taken)
             # Suggest another range to the next one.
             taken += [(loc, free)] if free else []
@@ -122,7 +124,10 @@ def validate_firewall(settings: Settings, name: str, more: int = 0) -> Iterator[
     """Reports what a region's cloud would refuse, with `more` source ranges than the settings show."""
     region = settings.regions[name]
     service = region.broker.service
-    linked = sum(peer.count_egress_ranges() for peer in _list_linked_regions(settings, name))
+    peers = _list_linked_regions(settings, name)
+    linked = sum(peer.count_egress_ranges() for peer in peers) + count_private_sources(
+        region, peers
+    )
     ranges = len(service.allowed_sources) + linked + len(health_checker_ranges(settings.naming))
     ports = list_public_ports(region.broker, is_fenced=name in fenced_regions(settings.dr))
     return region.validate_firewall_rules(ranges + more, ports)
@@ -138,14 +143,10 @@ def list_public_ports(broker: Broker, *, is_fenced: bool) -> list[int]:
     ]
 
 
-def _has_overlap(one: str, other: str) -> bool:
-    return ipaddress.ip_network(one).overlaps(ipaddress.ip_network(other))
-
-
 def _find_free_range(like: str, taken: list[Range]) -> str:
     """Returns a free range of this size; "" if there is none."""
     size = ipaddress.ip_network(like).prefixlen
     for candidate in ipaddress.ip_network("10.0.0.0/8").subnets(new_prefix=max(size, 8)):
-        if not any(_has_overlap(str(candidate), cidr) for _, cidr in taken):
+        if not has_overlap([str(candidate)], (cidr for _, cidr in taken)):
             return str(candidate)
     return ""

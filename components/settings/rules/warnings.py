@@ -21,6 +21,7 @@ from warren.components.settings.rules.maintenance_windows import list_window_war
 from warren.components.settings.rules.monitoring import list_monitoring_warnings
 from warren.components.settings.rules.primary_links import list_failover_warnings
 from warren.components.settings.rules.private_names import list_private_name_warnings
+from warren.components.settings.rules.private_networks import list_public_egress_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
 from warren.components.settings.rules.ranges import list_own_source_warnings
 from warren.components.settings.rules.restrictions import (
@@ -58,6 +59,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_external_warnings(settings),
         *list_name_server_warnings(settings),
         *list_private_name_warnings(settings),
+        *list_public_egress_warnings(settings),
         *list_own_source_warnings(settings),
         *list_restriction_warnings(settings),
         *list_user_warnings(settings.topology.users),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
+import itertools
 from collections.abc import Iterable
 
 from warren.components.shared.pending import is_placeholder
@@ -55,10 +56,20 @@ def shortest_prefix_length(ranges: Iterable[str]) -> int:
     return min((item.prefixlen for item in joined), default=32)
 
 
+def has_overlap(ranges: Iterable[str], others: Iterable[str]) -> bool:
+    """Returns whether an address is in one of `ranges` and in one of `others`."""
+    pairs = itertools.product(_parse_ranges(ranges), _parse_ranges(others))
+    return any(one.overlaps(other) for one, other in pairs)
+
+
+def _parse_ranges(ranges: Iterable[str]) -> list[ipaddress.IPv4Network | ipaddress.IPv6Network]:
+    return [ipaddress.ip_network(item) for item in ranges if not is_placeholder(item)]
+
+
 def list_uncovered_ranges(ranges: Iterable[str], allowed: Iterable[str]) -> list[str]:
     """Returns the ranges that have an address outside all the allowed ones."""
     ranges = [item for item in ranges if not is_placeholder(item)]
-    networks = [ipaddress.ip_network(item) for item in allowed if not is_placeholder(item)]
+    networks = _parse_ranges(allowed)
     joined = [
         *ipaddress.collapse_addresses(item for item in networks if item.version == 4),
         *ipaddress.collapse_addresses(item for item in networks if item.version == 6),

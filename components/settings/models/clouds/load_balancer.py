@@ -6,7 +6,7 @@ links, certificates, records and clients keep working.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from warren.components.settings.models.broker.service import Service
 from warren.components.settings.models.clouds import registry
@@ -29,11 +29,20 @@ def is_public_load_balancer(service: Service) -> bool:
 
 def is_internal_load_balancer(annotations: Mapping[str, str]) -> bool:
     return any(
-        annotations[key].lower() == value if value else annotations[key] not in ("", "false")
+        annotations[key] in values if values else annotations[key] not in ("", "false")
         for item in _list_facts()
-        for key, value in item.internal.items()
+        for key, values in item.internal.items()
         if key in annotations
     )
+
+
+def find_misspelt_annotations(annotations: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yields each annotation that would make a load balancer internal in another spelling, with that one."""
+    for item in _list_facts():
+        for key, values in item.internal.items():
+            given = annotations.get(key, "")
+            if given not in values and given.strip().lower() in map(str.lower, values):
+                yield key, values[0]
 
 
 def has_private_address(annotations: Mapping[str, str]) -> bool:

@@ -44,7 +44,8 @@ class LoadBalancerFacts:
     """The annotations of a Service that a cloud's load balancers read.
 
     Attributes:
-        internal: those that make it internal, with their value; "" stands for any value but `false`.
+        internal: those that make it internal, with the values that their controller takes; none stands for
+            any value but `false`.
         addresses: those that set its addresses.
         address_sources: those that say where its addresses come from.
         placement: those that move it, while fixed addresses follow it.
@@ -54,7 +55,7 @@ class LoadBalancerFacts:
         is_private: whether it is internal, if a controller with other rules than `internal` serves it.
     """
 
-    internal: Mapping[str, str] = field(default_factory=dict[str, str])
+    internal: Mapping[str, Sequence[str]] = field(default_factory=dict[str, Sequence[str]])
     addresses: Sequence[str] = ()
     address_sources: Sequence[str] = ()
     placement: Sequence[str] = ()

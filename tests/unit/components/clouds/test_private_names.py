@@ -8,7 +8,14 @@ from pulumi_kubernetes import Provider
 
 import warren.components as mq
 from tests.support.cloud_regions import CLOUDS, region, values
-from tests.support.global_names import NAMING, TOPOLOGY
+from tests.support.global_names import TOPOLOGY
+from tests.unit.components.clouds.private_stacks import (
+    EAST,
+    INTERNAL,
+    WEST,
+    describe_zone,
+    find_served_region,
+)
 from warren import testing
 from warren.components.program import build
 from warren.components.settings import parse
@@ -16,19 +23,7 @@ from warren.components.settings.models.naming import health_checker_ranges
 from warren.components.settings.rules.client_failover import compute_client_failover
 from warren.components.settings.rules.warnings import list_warnings
 
-INTERNAL = {
-    "aws": {"service.beta.kubernetes.io/aws-load-balancer-internal": "true"},
-    "azure": {"service.beta.kubernetes.io/azure-load-balancer-internal": "true"},
-    "gcp": {"networking.gke.io/load-balancer-type": "Internal"},
-}
 EGRESS = {"east": ["10.1.0.0/16"], "west": ["10.2.0.0/16"]}
-WEST = {"primary": "west", "standby": ["east"], "epoch": 1}
-EAST = {"primary": "east", "standby": ["west"], "epoch": 2}
-
-
-def describe_zone(cloud):
-    left_out = ("cloud", "checker_ranges", "health_check")
-    return {key: value for key, value in NAMING[cloud].items() if key not in left_out}
 
 
 def parse_stack(cloud, roles, changes=None, **naming):
@@ -62,21 +57,6 @@ def build_components(cloud, roles, **naming):
         )
     module = importlib.import_module(f"warren.components.{cloud}")
     module.Dns("names", failover=dr, **describe_zone(cloud), **naming)
-
-
-def find_served_region(cloud, stack):
-    """Returns the region that the service answers with, and asserts that no check decides it."""
-    if cloud == "aws":
-        assert {check.inputs.get("disabled") for check in stack.find("HealthCheck")} == {True}
-        return stack.find_one("Record", "names-amqp-first").inputs["records"][0].split(".")[0]
-    if cloud == "azure":
-        endpoints = stack.find_one("Profile").inputs["endpoints"]
-        assert {endpoint["alwaysServe"] for endpoint in endpoints} == {"Enabled"}
-        return min(endpoints, key=lambda endpoint: endpoint["priority"])["name"]
-    assert not stack.find("HealthCheck")
-    records = {record.name: record.inputs["rrdatas"] for record in stack.find("RecordSet")}
-    (served,) = (name for name in EGRESS if records[f"names-{name}"] == records["names"])
-    return served
 
 
 @pytest.mark.parametrize("roles", [WEST, EAST], ids=["west", "east"])

@@ -123,3 +123,33 @@ def test_an_internal_load_balancer_on_google_needs_global_access_for_another_reg
     assert "only clients in us-east1" in errors(link(annotate(here, INTERNAL["gcp"]), there))
     access = {"networking.gke.io/internal-load-balancer-allow-global-access": "true"}
     assert len(parse(link(annotate(here, INTERNAL["gcp"] | access), there)).links) == 1
+
+
+def test_scheme_that_the_controller_in_eks_ignores_is_refused():
+    scheme = {f"{AWS}scheme": "internal"}
+    text = errors(values({"here": annotate(region("aws"), scheme)}))
+    assert f'would create a public load balancer; write {AWS}internal: "true"' in text
+    for remedy in (INTERNAL["aws"], {f"{AWS}type": "external"}):
+        settings = parse(values({"here": annotate(region("aws"), scheme | remedy)}))
+        assert not settings.regions["here"].reserves_addresses()
+
+
+@pytest.mark.parametrize(
+    ("key", "given", "right"),
+    [
+        (f"{AZURE}load-balancer-internal", "True", "true"),
+        ("networking.gke.io/load-balancer-type", "INTERNAL", "Internal"),
+        (f"{AWS}scheme", "Internal", "internal"),
+    ],
+)
+def test_spelling_that_a_controller_ignores_is_refused(key, given, right):
+    assert f'write "{right}"' in errors(values({"here": annotate(EXISTING, {key: given})}))
+    assert parse(values({"here": annotate(EXISTING, {key: right})})).regions
+
+
+def test_internal_class_on_google_gets_no_public_address():
+    service = {"load_balancer_class": "networking.gke.io/l4-regional-internal"}
+    text = errors(values({"here": annotate(region("gcp"), {}, service=service)}))
+    assert "add the annotation networking.gke.io/load-balancer-type: Internal" in text
+    settings = parse(values({"here": annotate(region("gcp"), INTERNAL["gcp"], service=service)}))
+    assert not settings.regions["here"].reserves_addresses()

@@ -155,6 +155,10 @@ lifecycle"). The first is the oldest in extended support."""
 
 _LOAD_BALANCER = "service.beta.kubernetes.io/aws-load-balancer"
 
+AWS_INTERNAL = f"{_LOAD_BALANCER}-internal"
+AWS_SCHEME = f"{_LOAD_BALANCER}-scheme"
+"""Only the AWS Load Balancer Controller and EKS Auto Mode read this annotation."""
+
 AWS_SUBNETS = f"{_LOAD_BALANCER}-subnets"
 """Annotation with the subnets of a load balancer, which AWS otherwise finds by their tags."""
 
@@ -168,14 +172,14 @@ def _is_private_by_controller(annotations: Mapping[str, str]) -> bool | None:
     """The AWS Load Balancer Controller reads its scheme first, and is internal by default."""
     if not is_for_load_balancer_controller(annotations):
         return None
-    if scheme := annotations.get(f"{_LOAD_BALANCER}-scheme"):
+    if scheme := annotations.get(AWS_SCHEME):
         return scheme != "internet-facing"
-    return annotations.get(f"{_LOAD_BALANCER}-internal") != "false"
+    return annotations.get(AWS_INTERNAL) != "false"
 
 
 LOAD_BALANCER = LoadBalancerFacts(
     # The cloud controller accepts any value but `false` (cloud-provider-aws, `EnsureLoadBalancer`).
-    internal={f"{_LOAD_BALANCER}-internal": "", f"{_LOAD_BALANCER}-scheme": "internal"},
+    internal={AWS_INTERNAL: [], AWS_SCHEME: ["internal"]},
     addresses=(f"{_LOAD_BALANCER}-eip-allocations",),
     placement=(AWS_SUBNETS,),
     replacing=tuple(

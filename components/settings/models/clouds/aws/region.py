@@ -10,6 +10,8 @@ from pydantic import AfterValidator, BeforeValidator, Field, WithJsonSchema
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
 from warren.components.settings.models.clouds.aws.facts import (
+    AWS_INTERNAL,
+    AWS_SCHEME,
     AWS_SUBNETS,
     EKS,
     REGIONS,
@@ -257,6 +259,7 @@ class AwsRegion(EksSettings, CloudRegion):
         storage = self.storage
         size = parse_quantity(self.broker.storage) / 2**30
         yield from validate_ebs_volume(storage.type, storage.iops, storage.throughput, size)
+        yield from self._find_ignored_scheme()
         if existing := self.network.existing:
             yield from find_new_network_keys(self, "zones")
             service = self.broker.service
@@ -268,6 +271,23 @@ class AwsRegion(EksSettings, CloudRegion):
                     'service.beta.kubernetes.io/aws-load-balancer-internal: "true" to '
                     f"{name_key('broker.service.annotations')}",
                 )
+
+    def _find_ignored_scheme(self) -> Iterator[Finding]:
+        """The controller in EKS reads only `AWS_INTERNAL` (cloud-provider-aws, `EnsureLoadBalancer`)."""
+        service = self.broker.service
+        annotations = service.annotations
+        if (
+            service.type == "LoadBalancer"
+            and service.load_balancer_class is None
+            and not is_for_load_balancer_controller(annotations)
+            and annotations.get(AWS_SCHEME) == "internal"
+            and annotations.get(AWS_INTERNAL, "") in ("", "false")
+        ):
+            yield (
+                ("broker", "service", "annotations", AWS_SCHEME),
+                "the controller in EKS does not read it, and would create a public load balancer; write "
+                f'{AWS_INTERNAL}: "true"',
+            )
 
     def validate_firewall_rules(self, ranges: int, ports: Sequence[int]) -> Iterator[Finding]:
         """Reports more source ranges than the nodes' security group has rules for."""
@@ -311,6 +331,12 @@ class AwsRegion(EksSettings, CloudRegion):
 
     def uses_spot_nodes(self) -> bool:
         return self.nodes.spot
+
+    def list_new_network_ranges(self) -> list[str]:
+        return [] if self.network.existing else [self.network.cidr]
+
+    def list_given_egress(self) -> list[str]:
+        return self.network.existing.egress if self.network.existing else []
 
     def count_egress_ranges(self) -> int:
         existing = self.network.existing

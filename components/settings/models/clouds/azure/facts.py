@@ -124,7 +124,8 @@ tier's long-term support."""
 _AZURE = "service.beta.kubernetes.io/azure"
 
 LOAD_BALANCER = LoadBalancerFacts(
-    internal={f"{_AZURE}-load-balancer-internal": "true"},
+    # cloud-provider-azure, `requiresInternalLoadBalancer`.
+    internal={f"{_AZURE}-load-balancer-internal": ["true"]},
     addresses=(f"{_AZURE}-load-balancer-ipv4", f"{_AZURE}-pip-name"),
     address_sources=(f"{_AZURE}-load-balancer-resource-group", f"{_AZURE}-pip-prefix-id"),
     replacing=tuple(

@@ -344,6 +344,12 @@ class AzureRegion(AksSettings, CloudRegion):
     def uses_spot_nodes(self) -> bool:
         return self.nodes.spot
 
+    def list_new_network_ranges(self) -> list[str]:
+        return [] if self.network.existing else [self.network.cidr]
+
+    def list_given_egress(self) -> list[str]:
+        return self.network.existing.egress if self.network.existing else []
+
     def count_egress_ranges(self) -> int:
         existing = self.network.existing
         return len(existing.egress) if existing else ZONES

@@ -60,5 +60,8 @@ class ExistingRegion(RegionBase):
                 f'the other containers too, write {name_key("broker.pods.cpu_limit")}: "1"',
             )
 
+    def list_given_egress(self) -> list[str]:
+        return self.egress
+
     def count_egress_ranges(self) -> int:
         return len(self.egress)

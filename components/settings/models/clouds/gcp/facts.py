@@ -100,12 +100,15 @@ REPLACING: Mapping[str, tuple[str, ...]] = {
 provider behind pulumi-gcp."""
 
 GCP_NETWORK_TIER = "cloud.google.com/network-tier"
+GCP_TYPE = "networking.gke.io/load-balancer-type"
+GCP_INTERNAL_CLASS = "networking.gke.io/l4-regional-internal"
 GCP_GLOBAL_ACCESS = "networking.gke.io/internal-load-balancer-allow-global-access"
 
 LOAD_BALANCER = LoadBalancerFacts(
+    # ingress-gce and cloud-provider-gcp, `GetLoadBalancerAnnotationType`.
     internal={
-        "networking.gke.io/load-balancer-type": "internal",
-        "cloud.google.com/load-balancer-type": "internal",
+        GCP_TYPE: ["Internal", "internal"],
+        "cloud.google.com/load-balancer-type": ["Internal", "internal"],
     },
     addresses=("networking.gke.io/load-balancer-ip-addresses",),
     replacing=(

@@ -27,7 +27,9 @@ from warren.components.settings.models.clouds.gcp.existing_network import (
 )
 from warren.components.settings.models.clouds.gcp.facts import (
     GCP_GLOBAL_ACCESS,
+    GCP_INTERNAL_CLASS,
     GCP_NETWORK_TIER,
+    GCP_TYPE,
     REGIONS,
 )
 from warren.components.settings.models.clouds.gcp.rules import (
@@ -36,6 +38,7 @@ from warren.components.settings.models.clouds.gcp.rules import (
     validate_zone_names,
 )
 from warren.components.settings.models.clouds.load_balancer import (
+    is_public_load_balancer,
     needs_reserved_address,
 )
 from warren.components.settings.models.clouds.values import (
@@ -204,6 +207,13 @@ class GcpRegion(GkeSettings, CloudRegion):
                 "the address that warren reserves is of the Premium tier; remove it, or name an address of "
                 "your own in networking.gke.io/load-balancer-ip-addresses",
             )
+        is_internal = (service.load_balancer_class or "").startswith(GCP_INTERNAL_CLASS)
+        if is_internal and is_public_load_balancer(service):
+            yield (
+                ("broker", "service", "load_balancer_class"),
+                "makes the load balancer internal, while warren goes by the annotations, and would treat it "
+                f"as public; add the annotation {GCP_TYPE}: Internal",
+            )
 
     def can_refuse_mixed_protocols(self) -> bool:
         """One of GKE's controllers does (cloud-provider-gcp, `checkMixedProtocol`)."""
@@ -234,6 +244,12 @@ class GcpRegion(GkeSettings, CloudRegion):
 
     def uses_spot_nodes(self) -> bool:
         return self.nodes.spot
+
+    def list_new_network_ranges(self) -> list[str]:
+        return [] if self.network.existing else [self.network.cidr]
+
+    def list_given_egress(self) -> list[str]:
+        return self.network.existing.egress if self.network.existing else []
 
     def count_egress_ranges(self) -> int:
         existing = self.network.existing

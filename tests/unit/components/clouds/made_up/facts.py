@@ -75,7 +75,7 @@ FACTS = CloudFacts(
     replacing={"made-up:sea:Harbour": ("island",)},
     addresses={"made-up:sea:Buoy": "position"},
     types={"made-up:sea:Harbour": TypeFacts(zones="quay")},
-    load_balancer=LoadBalancerFacts(internal={"made-up/flag": "white"}),
+    load_balancer=LoadBalancerFacts(internal={"made-up/flag": ["white"]}),
     lasting_disk_driver="barrels.made-up",
     kms_scheme="chest://",
     kms_location=r"//(\w+)/",

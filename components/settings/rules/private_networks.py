@@ -1,0 +1,92 @@
+"""Rules on regions that are reached at a private address.
+
+A linked region arrives there from the addresses of its own network, and not from those of its NAT gateways.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Collection, Iterator, Sequence
+
+from warren.components.settings.models.clouds.load_balancer import has_private_address
+from warren.components.settings.models.region import RegionBase
+from warren.components.settings.models.stack import Settings
+from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.open_ranges import has_overlap, list_uncovered_ranges
+from warren.components.shared.argument_names import name_key
+from warren.components.shared.pending import Pending
+
+_PRIVATE_RANGES = ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
+
+
+def read_advertised_address(region: RegionBase) -> str | None:
+    """Returns the IP address in `advertise.host`; None for a name, for an Output, and without the key."""
+    if region.advertise is None or isinstance(region.advertise.host, Pending):
+        return None
+    try:
+        return str(ipaddress.ip_address(region.advertise.host))
+    except ValueError:
+        return None
+
+
+def is_reached_privately(region: RegionBase) -> bool:
+    """Returns whether a region's address is private. An advertised name is taken for the load balancer's."""
+    if address := read_advertised_address(region):
+        return has_overlap([address], _PRIVATE_RANGES)
+    service = region.broker.service
+    return service.type == "LoadBalancer" and has_private_address(service.annotations)
+
+
+def count_private_sources(region: RegionBase, peers: Sequence[RegionBase]) -> int:
+    """Counts the peers' new networks that a region admits beyond its `allowed_sources`."""
+    if not is_reached_privately(region):
+        return 0
+    networks = [cidr for peer in peers for cidr in peer.list_new_network_ranges()]
+    return len(list_uncovered_ranges(networks, region.broker.service.allowed_sources))
+
+
+def find_shut_out_regions(settings: Settings) -> Iterator[Finding]:
+    """Reports a private region that admits no address of a linked region's existing network."""
+    for name, peer in _list_peers_with_public_egress(settings):
+        networks = list(settings.regions[peer].existing_ranges().values())
+        allowed = settings.regions[name].broker.service.allowed_sources
+        is_known = not any(isinstance(cidr, Pending) for cidr in (*networks, *allowed))
+        admitted = [*allowed, *settings.regions[peer].list_given_egress()]
+        if networks and is_known and not has_overlap(networks, admitted):
+            yield (
+                ("regions", name, "broker", "service", "allowed_sources"),
+                f"region '{peer}' connects to the private address of '{name}' from {' and '.join(networks)}, "
+                f"and its egress has only public addresses; add {' and '.join(networks)} here, or to "
+                f"{name_key('regions', peer, 'network.existing.egress')}",
+            )
+
+
+def list_public_egress_warnings(
+    settings: Settings, regions: Collection[str] | None = None
+) -> Iterator[str]:
+    """Yields warnings of private regions that may shut out a linked region whose network is unknown.
+
+    Args:
+        regions: the private regions to judge; all by default.
+    """
+    for name, peer in _list_peers_with_public_egress(settings):
+        if (regions is None or name in regions) and not settings.regions[peer].existing_ranges():
+            yield (
+                f"'{peer}' connects to the private address of '{name}', so not from the public addresses in "
+                f"its egress. Add the range of its nodes and pods to the egress of '{peer}'"
+            )
+
+
+def _list_peers_with_public_egress(settings: Settings) -> Iterator[tuple[str, str]]:
+    """Yields each private region, with each region that connects to it and names only public sources."""
+    for name, peer in sorted({(link.from_, link.to) for link in settings.links}):
+        if name == peer or not {name, peer} <= settings.regions.keys():
+            continue
+        egress = settings.regions[peer].list_given_egress()
+        if (
+            is_reached_privately(settings.regions[name])
+            and egress
+            and not any(isinstance(cidr, Pending) for cidr in egress)
+            and not has_overlap(egress, _PRIVATE_RANGES)
+        ):
+            yield name, peer

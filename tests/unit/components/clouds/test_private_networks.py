@@ -1,0 +1,219 @@
+"""Two regions behind internal load balancers, after the remedies that warren's refusals name."""
+
+import importlib
+
+import pulumi
+import pytest
+from pulumi_kubernetes import Provider
+
+import warren.components as mq
+from tests.support.cloud_regions import CLOUDS, OPERATORS, errors, region, values
+from tests.support.global_names import TOPOLOGY
+from tests.unit.components.clouds.private_stacks import (
+    EAST,
+    INTERNAL,
+    WEST,
+    describe_zone,
+    find_served_region,
+)
+from warren import testing
+from warren.components.program import build
+from warren.components.settings import parse
+from warren.components.settings.rules.client_failover import compute_client_failover
+from warren.components.settings.rules.ranges import validate_firewall
+from warren.components.settings.rules.warnings import list_warnings
+
+NETWORKS = {"east": "10.10.0.0/16", "west": "10.20.0.0/16"}
+APPLICATIONS = "10.99.0.0/16"
+GLOBAL_ACCESS = {"networking.gke.io/internal-load-balancer-allow-global-access": "true"}
+PLACES = {
+    "aws": {"east": {"region": "us-east-2"}, "west": {"region": "us-west-2"}},
+    "azure": {"east": {"location": "eastus2"}, "west": {"location": "westus3"}},
+    "gcp": {"east": {"region": "us-east1"}, "west": {"region": "us-west1"}},
+}
+
+
+def describe_service(cloud):
+    return {"annotations": INTERNAL[cloud] | (GLOBAL_ACCESS if cloud == "gcp" else {})}
+
+
+def advertise(cloud, name):
+    """Cloud DNS takes only addresses."""
+    host = NETWORKS[name].replace("0/16", "9") if cloud == "gcp" else f"{name}.corp.example"
+    return {"host": host}
+
+
+def describe_stack(cloud, roles, allowed=APPLICATIONS, service=None):
+    regions = {
+        name: region(
+            cloud, **PLACES[cloud][name], network={"cidr": cidr}, advertise=advertise(cloud, name)
+        )
+        for name, cidr in NETWORKS.items()
+    }
+    return values(
+        regions,
+        naming={"cloud": cloud, **describe_zone(cloud)},
+        topology=TOPOLOGY,
+        dr={**roles, "shape": "active-passive", "replicate": "queues"},
+        broker={"service": {"allowed_sources": [allowed], **(service or describe_service(cloud))}},
+    )
+
+
+def build_stack_file(cloud, roles):
+    build(parse(describe_stack(cloud, roles)))
+
+
+def create_brokers(cloud, name, **arguments):
+    left_out = ("cloud", "network")
+    place = {key: value for key, value in region(cloud).items() if key not in left_out}
+    kubernetes = importlib.import_module(f"warren.components.{cloud}").Cluster(
+        name, **place | PLACES[cloud][name], network={"cidr": NETWORKS[name]}
+    )
+    return mq.RabbitMQCluster(
+        name,
+        kubernetes=kubernetes,
+        domain="mq.example.com",
+        allowed_sources=[APPLICATIONS],
+        service=describe_service(cloud),
+        advertise=advertise(cloud, name),
+        **arguments,
+    )
+
+
+def build_components(cloud, roles):
+    dr = mq.Failover(**roles)
+    ca = mq.CertificateAuthority("ca")
+    for name in NETWORKS:
+        create_brokers(cloud, name, failover=dr, authority=ca)
+    module = importlib.import_module(f"warren.components.{cloud}")
+    module.Dns("names", failover=dr, **describe_zone(cloud))
+
+
+def list_admitted(stack, name):
+    """Returns the ranges that both the load balancer and the brokers' network policy let in."""
+    balancer = stack.find_one("Service", f"{name}-amqps").inputs["spec"]["loadBalancerSourceRanges"]
+    policy = stack.find_one("NetworkPolicy", f"{name}-brokers").inputs["spec"]["ingress"]
+    blocks = [peer.get("ipBlock", {}) for rule in policy for peer in rule.get("from", [])]
+    return set(balancer) & {block.get("cidr") for block in blocks}
+
+
+@pytest.mark.parametrize("roles", [WEST, EAST], ids=["west", "east"])
+@pytest.mark.parametrize("program", [build_stack_file, build_components])
+@pytest.mark.parametrize("cloud", CLOUDS)
+def test_peered_regions_admit_each_other_and_the_name_follows(cloud, program, roles):
+    stack = testing.run_program(lambda: program(cloud, roles))
+    assert NETWORKS["west"] in list_admitted(stack, "east")
+    assert NETWORKS["east"] in list_admitted(stack, "west")
+    assert find_served_region(cloud, stack) == roles["primary"]
+
+
+def test_advertised_name_of_an_internal_load_balancer_promises_no_time():
+    settings = parse(describe_stack("aws", WEST))
+    assert compute_client_failover(settings).global_name_seconds is None
+    assert "health_check" not in str(list_warnings(settings))
+
+
+def test_network_in_allowed_sources_is_not_added_again():
+    settings = parse(describe_stack("aws", WEST, allowed="10.0.0.0/8"))
+    assert NETWORKS["west"] not in list_admitted(
+        testing.run_program(lambda: build(settings)), "east"
+    )
+
+
+def test_peered_network_counts_against_the_security_groups_rules():
+    def count_room(allowed):
+        settings = parse(describe_stack("aws", WEST, allowed))
+        return sum(not any(validate_firewall(settings, "east", more)) for more in range(60))
+
+    assert count_room(APPLICATIONS) == count_room("10.0.0.0/8") - 1
+
+
+def test_advertised_address_on_google_still_needs_global_access():
+    stack = describe_stack("gcp", WEST, service={"annotations": INTERNAL["gcp"]})
+    assert "only clients in us-east1 reach it" in errors(stack)
+
+
+def link_clusters(source, ca):
+    west = create_brokers("aws", "west", authority=ca)
+    shop = mq.VirtualHost("shop", clusters=[source, west], exchanges={"orders": {"type": "topic"}})
+    mq.FederationLink("orders", source=source, target=west, vhost=shop, exchanges="^orders$")
+
+
+def test_private_source_of_a_link_admits_the_targets_network():
+    def program():
+        ca = mq.CertificateAuthority("ca")
+        link_clusters(create_brokers("aws", "east", authority=ca), ca)
+
+    assert NETWORKS["west"] in list_admitted(testing.run_program(program), "east")
+
+
+def test_private_source_on_another_cluster_has_to_allow_the_targets_network():
+    def program(allowed):
+        ca = mq.CertificateAuthority("ca")
+        source = mq.RabbitMQCluster(
+            "east",
+            authority=ca,
+            allowed_sources=[allowed],
+            advertise={"host": "10.10.0.9"},
+            opts=pulumi.ResourceOptions(provider=Provider("east", context="east")),
+        )
+        link_clusters(source, ca)
+
+    with pytest.raises(
+        mq.ArgumentError, match=r"does not let in 10\.20\.0\.0/16, the network of west"
+    ):
+        testing.run_program(lambda: program(APPLICATIONS))
+    stack = testing.run_program(lambda: program(NETWORKS["west"]))
+    assert NETWORKS["west"] in list_admitted(stack, "east")
+
+
+def test_record_for_another_stack_has_the_private_network():
+    stack = testing.run_program(lambda: pulumi.export("peer", create_brokers("aws", "east").peer))
+    assert NETWORKS["east"] in stack.outputs["peer"]["egress"]
+
+
+def describe_existing_networks(egress):
+    stack = describe_stack("aws", WEST)
+    for number, (name, spec) in enumerate(stack["regions"].items()):
+        del spec["advertise"]
+        existing = {
+            "vpc": f"vpc-0a1b2c3{number}",
+            "cidr": NETWORKS[name],
+            "private_subnets": [f"subnet-000000{number}{zone}" for zone in "abc"],
+            "egress": egress(name),
+        }
+        spec["network"] = {"existing": existing}
+    return stack
+
+
+def test_existing_network_with_only_public_egress_is_refused_until_its_range_is_added():
+    text = errors(describe_existing_networks(lambda name: [OPERATORS]))
+    assert "add 10.20.0.0/16 here, or to regions.west.network.existing.egress" in text
+    settings = parse(describe_existing_networks(lambda name: [OPERATORS, NETWORKS[name]]))
+    assert "private address" not in str(list_warnings(settings))
+
+
+@pytest.mark.parametrize(("egress", "warns"), [(OPERATORS, True), (NETWORKS["west"], False)])
+def test_cluster_with_only_public_egress_gets_a_warning(egress, warns, caplog):
+    stack = describe_stack("aws", WEST)
+    stack["regions"]["west"] = region(
+        "existing", egress=[egress], advertise=advertise("aws", "west")
+    )
+    text = "'west' connects to the private address of 'east'"
+    assert (text in str(list_warnings(parse(stack)))) == warns
+
+    def program():
+        dr, ca = mq.Failover(**WEST), mq.CertificateAuthority("ca")
+        for name in NETWORKS:
+            mq.RabbitMQCluster(
+                name,
+                failover=dr,
+                authority=ca,
+                egress=[egress],
+                allowed_sources=[APPLICATIONS],
+                service=describe_service("aws"),
+                opts=pulumi.ResourceOptions(provider=Provider(name, context=name)),
+            )
+
+    testing.run_program(program)
+    assert (text in caplog.text) == warns
