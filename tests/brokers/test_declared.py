@@ -6,11 +6,13 @@ from typing import Any
 import pytest
 
 from tests.brokers.broker import HOST
+from tests.brokers.changes.lone_broker import read_ring
 from tests.brokers.cluster import make_bodies
 from tests.brokers.links.linked import CONTEXT
 from tests.brokers.regions import Region, run_regions
 from tests.brokers.waiting import wait_for_value, wait_until
 from tests.erlang.code import TOPOLOGY
+from tests.support.vhost_programs import define_ring
 from warren.components.roles.fence import build_declared_fence
 from warren.components.roles.revision import build_region_revision
 from warren.components.settings import parse
@@ -67,7 +69,11 @@ def parse_stack(vhosts: dict[str, Any], users: dict[str, Any], links=()):
         {
             "domain": "rabbit.test",
             "regions": places,
-            "broker": {"replicas": 1, "service": {"allowed_sources": ["203.0.113.0/24"]}},
+            "broker": {
+                "replicas": 1,
+                "service": {"allowed_sources": ["203.0.113.0/24"]},
+                "plugins": ["rabbitmq_consistent_hash_exchange"],
+            },
             "dr": {
                 "primary": "east",
                 "standby": ["west"],
@@ -137,6 +143,14 @@ def test_a_binding_that_a_lost_region_missed_routes_after_its_promotion(regions)
     regions.switch_over()
     returned.publish("new", make_bodies("order", 100), "orders")
     assert returned.consume("work") == make_bodies("order", 100)
+
+
+def test_a_standby_that_copies_other_weights_keeps_its_queues_on_the_ring(regions):
+    for region in regions.all:
+        apply_stack(region, **define_ring(a=1, b=1))
+    apply_stack(regions.primary, **define_ring(a=2, b=3))
+    wait_until_alike(regions)
+    assert sorted(read_ring(regions.standby, "/", "shards")) == list("aabbb")
 
 
 def test_added_changed_and_removed_objects_reach_the_standby(regions):

@@ -117,7 +117,14 @@ delete([<<"queues">>, Vhost, Name]) ->
         true -> rabbit_amqqueue:delete(Record, false, false, ?ACTOR);
         false -> {error, holds_messages}
     end;
-delete([<<"bindings">> | _] = Key) -> rabbit_binding:remove(to_binding(Key), ?ACTOR).
+delete([<<"bindings">> | _] = Key) ->
+    {binding, Source, _, Destination, _} = Binding = to_binding(Key),
+    Result = rabbit_binding:remove(Binding, ?ACTOR),
+    %% That takes the destination off a consistent-hash exchange's ring, even if another binding is left.
+    _ = [rabbit_exchange_type_consistent_hash:add_binding(none, Exchange, Left)
+         || {ok, Exchange} <- [rabbit_exchange:lookup(Source)], element(3, Exchange) =:= 'x-consistent-hash',
+            Left <- rabbit_binding:list_for_source_and_destination(Source, Destination)],
+    Result.
 
 -spec is_empty(tuple()) -> boolean().
 is_empty(Record) ->

@@ -5,7 +5,7 @@
 -export([list_items/1, list_imported_items/1, section/2, api_path/1, sort_for_deletion/1, can_hold_messages/1,
          user_names/1, summarize/1]).
 -export([build_item/3, policy_item/3, path_parts/1, item_vhost/1, exact_pattern/1]).
--export([list_replaced_templates/2]).
+-export([list_replaced_templates/2, list_ring_bindings/1]).
 
 -export_type([document/0, kind/0, item/0, object/0]).
 
@@ -115,6 +115,24 @@ drop_parameters(Document, _) -> Document.
 is_one_off_shovel(#{<<"component">> := <<"shovel">>, <<"value">> := #{<<"src-delete-after">> := After}}) ->
     After =/= <<"never">>;
 is_one_off_shovel(_) -> false.
+
+%% Returns the bindings of consistent-hash exchanges, ordered by their destinations.
+-spec list_ring_bindings(document()) -> [object()].
+list_ring_bindings(Document) ->
+    Rings = #{{Vhost, Name} => true
+              || #{<<"vhost">> := Vhost, <<"name">> := Name} = Exchange <- section(<<"exchanges">>, Document),
+                 is_ring(Exchange)},
+    Keyed = [{Destination, Binding}
+             || #{<<"vhost">> := Vhost, <<"source">> := Source, <<"destination">> := Destination} = Binding
+                    <- section(<<"bindings">>, Document),
+                is_map_key({Vhost, Source}, Rings)],
+    [Binding || {_, Binding} <- lists:keysort(1, Keyed)].
+
+-spec is_ring(object()) -> boolean().
+is_ring(#{<<"type">> := <<"x-consistent-hash">>}) -> true;
+is_ring(#{<<"type">> := <<"x-delayed-message">>,
+          <<"arguments">> := #{<<"x-delayed-type">> := <<"x-consistent-hash">>}}) -> true;
+is_ring(_) -> false.
 
 -spec kinds() -> [kind()].
 kinds() -> [Kind || {Kind, _} <- deletion_ranks()].

@@ -6,21 +6,22 @@
 %% bound, and may delete that one first (rabbit_federation_db:prune_scratch/2).
 -module(warren_topology_import).
 
--export([import_document/2, split_into_stages/2]).
+-export([import_document/2, post_definitions/2, split_into_stages/2]).
 
 -import(warren_topology_document, [section/2]).
 
 -type client() :: warren_topology_http:client().
 -type document() :: warren_topology_document:document().
 -type object() :: warren_topology_document:object().
-%% routes: users, exchanges, queues, bindings and most policies. diversions: the policies that send messages
-%% to another exchange. upstreams, upstream_sets, links: what delivers from other clusters. admissions: what
-%% lets applications and other clusters in, and the roles. limits: users once more.
--type stage() :: routes | diversions | upstreams | upstream_sets | links | admissions | limits.
+%% routes: users, exchanges, queues, most bindings and most policies. rings: the bindings of consistent-hash
+%% exchanges. diversions: the policies that send messages to another exchange. upstreams, upstream_sets,
+%% links: what delivers from other clusters. admissions: what lets applications and other clusters in, and the
+%% roles. limits: users once more.
+-type stage() :: routes | rings | diversions | upstreams | upstream_sets | links | admissions | limits.
 %% The names of the queues that exist, by vhost.
 -type queues() :: #{binary() => [binary()]}.
 
--define(STAGES, [routes, diversions, upstreams, upstream_sets, links, admissions, limits]).
+-define(STAGES, [routes, rings, diversions, upstreams, upstream_sets, links, admissions, limits]).
 
 -spec import_document(client(), document()) -> ok.
 import_document(Client, Document) ->
@@ -46,19 +47,23 @@ split_into_stages(Document, Queues) ->
                                 not lists:member(User, Administrators)},
     IsFenced = [Fence || #{<<"name">> := <<"warren_fence">>} = Fence
                              <- section(<<"global_parameters">>, Document)] =/= [],
-    %% Until the agents have the new roles, they set the limits of a user that is no longer fenced.
+    Rings = warren_topology_document:list_ring_bindings(Document),
+    Others = Document#{<<"bindings">> => section(<<"bindings">>, Document) -- Rings},
     Staged = [{choose_stage(Section, Object, Clients, Queues), Section, Object}
-              || Section := Objects <- Document, Object <- Objects]
+              || Section := Objects <- Others, Object <- Objects]
+        ++ [{rings, <<"bindings">>, Binding} || Binding <- Rings]
+        %% Until the agents have the new roles, they set the limits of a user that is no longer fenced.
         ++ [{limits, <<"users">>, User} || IsFenced, #{<<"limits">> := Limits} = User
                                                <- section(<<"users">>, Document),
                                            maps:get(<<"max-connections">>, Limits, -1) =/= 0],
     [maps:groups_from_list(fun({_, Section, _}) -> Section end, fun({_, _, Object}) -> Object end, Part)
      || Stage <- ?STAGES, Part <- split_stage(Stage, [One || {Of, _, _} = One <- Staged, Of =:= Stage])].
 
-%% Each upstream set restarts all links, which have to come up in between.
+%% Each upstream set restarts all links, which have to come up in between. A ring shares out keys by the
+%% order of its bindings, and RabbitMQ imports those of one document in any order.
 -spec split_stage(stage(), [Object]) -> [[Object]].
 split_stage(_, []) -> [];
-split_stage(upstream_sets, Sets) -> [[Set] || Set <- Sets];
+split_stage(Stage, Objects) when Stage =:= upstream_sets; Stage =:= rings -> [[One] || One <- Objects];
 split_stage(_, Objects) -> [Objects].
 
 %% Clients: the users that publish or consume. The job itself needs the administrator's permissions.
@@ -108,6 +113,7 @@ matches_existing_queue(#{<<"vhost">> := Vhost, <<"pattern">> := Pattern}, Queues
     lists:any(fun(Queue) -> re:run(Queue, Pattern, [{capture, none}]) =:= match end,
               maps:get(Vhost, Queues, [])).
 
+%% Imports a document in one step.
 -spec post_definitions(client(), document()) -> ok.
 post_definitions(Client, Document) ->
     case warren_topology_http:post(Client, "/api/definitions", json:encode(Document)) of

@@ -2,7 +2,7 @@
 -module(warren_topology_layout).
 
 -export([read/2, build_layout/2, effective_policy/3, effective_definition/3, own_policy_name/2]).
--export([list_queues/1]).
+-export([list_queues/1, normalize_arguments/1]).
 
 -export_type([layout/0, kind/0, level/0]).
 

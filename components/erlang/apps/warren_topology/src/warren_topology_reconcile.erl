@@ -32,8 +32,8 @@ main(_) ->
 %% Pause: milliseconds until statistics are new.
 -spec run(warren_topology_http:client(), binary(), non_neg_integer()) -> ok.
 run(Client, Body, Pause) ->
-    Document = json:decode(Body),
     warren_topology_http:wait_until_up(Client),
+    Document = warren_topology_rings:add_twins(Client, json:decode(Body)),
     case Document of
         #{<<"owner">> := Owner} ->
             warren_topology_addition:run(Client, Owner, maps:remove(<<"owner">>, Document), Pause);
