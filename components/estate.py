@@ -12,6 +12,7 @@ import pulumi
 from warren.components.estate_parts.resources import EstateResources
 from warren.components.failover.failover import Failover
 from warren.components.guards import Owner, guard_component
+from warren.components.guards.in_effect import check_stack_topology
 from warren.components.guards.outside.rules import check_outside_links
 from warren.components.guards.sample_values import check_sample_values
 from warren.components.rabbitmq.certificates import CertificateAuthority
@@ -142,6 +143,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         refuse_arguments("Estate", name, taken)
         check_sample_values("Estate", name, arguments)
         args = replace(args, settings=check_outside_links(args.context, args.settings))
+        check_stack_topology(args.context, args.settings)
         refuse_large(args.context, args.settings)
 
         self._args = args

@@ -7,6 +7,7 @@ from typing import ClassVar, Unpack
 
 import pulumi
 
+from warren.components.guards.in_effect import check_vhost_topology
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.rabbitmq.cluster_reference import ClusterReference
@@ -65,6 +66,7 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
         identity = claim_identity(_TYPE, name, opts, ("warren:topology:Users", ""))
         lenders = {user: _find_definitions(vhost) for user, vhost in (users_from or {}).items()}
         definitions = VhostDefinitions(identity, clusters, arguments, passwords or {}, lenders)
+        check_vhost_topology(identity.name, definitions.topology, definitions.clusters)
         self._internals = definitions
 
         if lent := definitions.list_lenders_parts():

@@ -12,7 +12,7 @@ from warren.components.settings.models.topology.queues import Queue
 from warren.components.settings.models.topology.topology import Topology, vhost_limits
 from warren.components.settings.models.topology.users import User, detect_hash_algorithm
 from warren.components.settings.models.topology.vhost import Exchange, Vhost, effective_policy
-from warren.components.settings.values import duration_ms
+from warren.components.settings.rabbitmq.document_policies import OWN_POLICY
 from warren.components.shared.converted_queues import CONVERTED, CONVERTED_MAX_PRIORITY
 from warren.components.shared.json_types import Definition
 from warren.components.state.failover import FENCE_PARAMETER
@@ -305,19 +305,6 @@ def _define_bindings(vhost: str, content: Vhost) -> list[Definition]:
     ]
 
 
-def _queue_policy_keys(queue: Queue) -> Definition:
-    keys: Definition = {
-        "max-length": queue.max_length,
-        "max-length-bytes": queue.max_length_bytes,
-        "overflow": queue.overflow,
-        "message-ttl": duration_ms(queue.message_ttl) if queue.message_ttl else None,
-        "dead-letter-exchange": queue.dead_letter_exchange,
-        "dead-letter-routing-key": queue.dead_letter_routing_key,
-        "delivery-limit": queue.delivery_limit,
-    }
-    return {key: value for key, value in keys.items() if value is not None}
-
-
 def _collect_link_policy_keys(vhost: str, links: LinkDefinitions) -> dict[str, Definition]:
     """Returns what links need on the queues of a vhost, by queue.
 
@@ -347,13 +334,13 @@ def _define_policies(
     """
     own: list[Definition] = []
     for name, queue in content.queues.items():
-        keys = _queue_policy_keys(queue) | link_keys.get(name, {})
+        keys = queue.policy_keys | link_keys.get(name, {})
         if not keys:
             continue
         own.append(
             {
                 "vhost": vhost,
-                "name": f"warren.queue.{name}",
+                "name": f"{OWN_POLICY}{name}",
                 "pattern": build_names_pattern([name]),
                 "apply-to": "queues",
                 "priority": OWN_PRIORITY,

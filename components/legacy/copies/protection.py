@@ -14,7 +14,11 @@ from warren.components.settings.models.topology.routing import (
     reachable_queues,
 )
 from warren.components.settings.models.topology.topology import is_in_region
-from warren.components.settings.models.topology.vhost import Vhost, effective_policy, exchange_type
+from warren.components.settings.models.topology.vhost import (
+    Vhost,
+    compute_queue_settings,
+    exchange_type,
+)
 from warren.components.settings.rules.protection import Cause, Gap, find_intrinsic_cause
 
 _LIST = "List {them} in dr.copies, together with all other vhosts and exchanges to copy"
@@ -139,15 +143,7 @@ def _default_dead_letter_queues(vhost: Vhost) -> Iterator[str]:
     """Yields the names of the queues that get dead letters through the default exchange."""
     if "" not in dead_letter_targets(vhost):
         return
-    for name, queue in vhost.queues.items():
-        own = {
-            "dead-letter-exchange": queue.dead_letter_exchange,
-            "dead-letter-routing-key": queue.dead_letter_routing_key,
-        }
-        keys = {
-            **effective_policy(vhost, name),
-            **{key: value for key, value in own.items() if value is not None},
-            **{key.removeprefix("x-"): value for key, value in queue.arguments.items()},
-        }
+    for name in vhost.queues:
+        keys = compute_queue_settings(vhost, name)
         if keys.get("dead-letter-exchange") == "" and "dead-letter-routing-key" in keys:
             yield str(keys["dead-letter-routing-key"])

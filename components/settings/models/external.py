@@ -14,7 +14,12 @@ from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.topology.parameters import UPSTREAM_KEY, UPSTREAM_PATTERN_KEY
 from warren.components.settings.models.topology.routing import bindings_from
 from warren.components.settings.models.topology.topology import Topology
-from warren.components.settings.models.topology.vhost import Vhost, effective_policy, exchange_type
+from warren.components.settings.models.topology.vhost import (
+    Vhost,
+    compute_queue_settings,
+    effective_policy,
+    exchange_type,
+)
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import (
     Finding,
@@ -228,13 +233,8 @@ class Migration(Model):
 def _needs_routing_key(vhost: Vhost, name: str, bound: Collection[str | None]) -> bool:
     """Returns whether the queue's dead letters could be dropped if their routing key were the queue's
     name."""
-    queue, policy = vhost.queues[name], effective_policy(vhost, name)
-
-    def effective_value(key: str, setting: str | None) -> object:
-        return queue.arguments.get(f"x-{key}", policy.get(key) if setting is None else setting)
-
-    exchange = effective_value("dead-letter-exchange", queue.dead_letter_exchange)
-    key = effective_value("dead-letter-routing-key", queue.dead_letter_routing_key)
+    in_effect = compute_queue_settings(vhost, name)
+    exchange, key = in_effect.get("dead-letter-exchange"), in_effect.get("dead-letter-routing-key")
     if exchange is None or key is not None or name not in bound:
         return False
     kind = exchange_type(vhost, str(exchange))

@@ -28,8 +28,8 @@ from warren.components.settings.models.topology.topology import (
     topology_in_region,
 )
 from warren.components.settings.models.topology.vhost import Vhost, effective_policy
-from warren.components.settings.rabbitmq.arguments import APPLY_TO_EXCHANGES
 from warren.components.settings.rabbitmq.patterns import matches_pattern
+from warren.components.settings.rabbitmq.policy_selection import EXCHANGE, select_definition
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.links import find_auto_delete_ends
 from warren.components.settings.rules.routing_loops import list_queue_readers, validate_link_routes
@@ -85,14 +85,14 @@ def _describe_link(
 
 
 def _list_federated_exchanges(vhost: Vhost, upstream: str) -> Iterator[str]:
-    """RabbitMQ applies the policy of the highest priority, and federates no internal exchange."""
-    definitions = {
-        name: policy.definition
-        for policy in sorted(vhost.policies.values(), key=lambda policy: policy.priority)
-        if policy.apply_to in APPLY_TO_EXCHANGES
+    """RabbitMQ federates no internal exchange."""
+    matched = {
+        name
+        for policy in vhost.policies.values()
         for name in match_exchanges(vhost, policy.pattern)
     }
-    for name, definition in sorted(definitions.items()):
+    for name in sorted(matched):
+        definition = select_definition(vhost.policies, EXCHANGE, name)
         exchange = find_exchange(vhost, name)
         if exchange is not None and not exchange.internal and has_upstream(definition, upstream):
             yield name

@@ -16,8 +16,7 @@ from warren.components.settings.models.topology.topology import (
     is_in_region,
     topology_in_region,
 )
-from warren.components.settings.models.topology.vhost import Vhost, effective_policy
-from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES_BY_APPLY_TO
+from warren.components.settings.models.topology.vhost import Vhost, compute_queue_settings
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
 
@@ -240,14 +239,7 @@ def find_intrinsic_cause(vhost: Vhost, name: str) -> Cause | None:
         return "temporary"
     if queue.type != "quorum":
         return queue.type
-    limits = [
-        (policy.priority, "expires" in policy.definition)
-        for policy in vhost.operator_policies.values()
-        if queue.type in QUEUE_TYPES_BY_APPLY_TO[policy.apply_to]
-        and matches_pattern(policy.pattern, name)
-    ]
-    expires = "x-expires" in queue.arguments or "expires" in effective_policy(vhost, name)
-    return "expires" if expires or (limits and max(limits)[1]) else None
+    return "expires" if "expires" in compute_queue_settings(vhost, name) else None
 
 
 def list_expiring_queues(region: str, topology: Topology) -> list[tuple[str, str]]:

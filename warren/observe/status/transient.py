@@ -6,7 +6,7 @@ with `expires` (a policy's key) or `x-expires` once it was unused for that time.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from warren.clients.stack.region import RESERVED_PREFIXES
@@ -14,8 +14,6 @@ from warren.components.shared.json_types import JsonMapping
 
 Key = tuple[str, str, str]
 """Section, vhost and name."""
-
-_TYPES = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "streams"}
 
 
 def find_absent_transients(declared: Mapping[str, Any], live: Mapping[str, Any]) -> set[Key]:
@@ -31,18 +29,12 @@ def find_absent_transients(declared: Mapping[str, Any], live: Mapping[str, Any])
     found = {
         key for key, item in _list_keyed_items(declared, "exchanges") if item.get("auto_delete")
     }
-    expiring = _list_expiring_policies(declared)
-    found |= {
-        key
+    absent = {
+        key: item
         for key, item in _list_keyed_items(declared, "queues")
-        if not key[2].startswith(RESERVED_PREFIXES)
-        and (
-            item.get("auto_delete")
-            or "x-expires" in (item.get("arguments") or {})
-            or (key not in there and _can_expire(item, expiring))
-        )
+        if key not in there and not key[2].startswith(RESERVED_PREFIXES)
     }
-    return found - there
+    return (found - there) | _select_transient_queues(absent, declared)
 
 
 def is_part_of_absent(section: str, item: JsonMapping, absent: set[Key]) -> bool:
@@ -63,37 +55,17 @@ def _list_keyed_items(
         yield (section, str(item["vhost"]), str(item["name"])), item
 
 
-def _list_expiring_policies(declared: Mapping[str, Any]) -> Sequence[Sequence[JsonMapping]]:
-    """Returns the policies and the operator policies as two lists, if any has `expires`. One of each list
-    applies to a queue."""
-    own = list(declared.get("policies") or ())
-    operators = [
-        {**item["value"], "vhost": item["vhost"]}
-        for item in declared.get("parameters") or ()
-        if item["component"] == "operator_policy"
-    ]
-    return [
-        kind for kind in (own, operators) if any("expires" in item["definition"] for item in kind)
-    ]
-
-
-def _can_expire(queue: JsonMapping, policies: Sequence[Sequence[JsonMapping]]) -> bool:
-    """Returns whether a policy that applies to the queue lets it expire."""
-    if not policies:
-        return False
+def _select_transient_queues(
+    queues: Mapping[Key, JsonMapping], declared: Mapping[str, Any]
+) -> set[Key]:
+    if not queues:
+        return set()
     # Imported late: loading the settings takes half a second.
-    from warren.components.settings.rabbitmq.patterns import matches_pattern
+    from warren.components.settings.rabbitmq.document_policies import index_policies
 
-    kind = _TYPES.get(str((queue.get("arguments") or {}).get("x-queue-type")))
-    for own in policies:
-        applying = [
-            item
-            for item in own
-            if item["vhost"] == queue["vhost"]
-            and item["apply-to"] in ("all", "queues", kind)
-            and matches_pattern(item["pattern"], queue["name"])
-        ]
-        highest = max((item["priority"] for item in applying), default=0)
-        if any("expires" in item["definition"] for item in applying if item["priority"] == highest):
-            return True
-    return False
+    policies = index_policies([declared])
+    return {
+        key
+        for key, queue in queues.items()
+        if queue.get("auto_delete") or "expires" in policies[key[1]].compute_settings(queue)
+    }

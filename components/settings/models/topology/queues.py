@@ -9,7 +9,14 @@ from pydantic import Field
 
 from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS, validate_queue_arguments
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import Duration, ExchangeName, Label, RoutingKey, Scalar
+from warren.components.settings.values import (
+    Duration,
+    ExchangeName,
+    Label,
+    RoutingKey,
+    Scalar,
+    duration_ms,
+)
 
 
 class Queue(Model):
@@ -76,6 +83,20 @@ class Queue(Model):
     regions: list[Label] | None = Field(
         default=None, description="Regions that have it; all by default."
     )
+
+    @property
+    def policy_keys(self) -> dict[str, Scalar]:
+        """Those of its settings that its own policy has, by RabbitMQ's keys."""
+        keys = {
+            "max-length": self.max_length,
+            "max-length-bytes": self.max_length_bytes,
+            "overflow": self.overflow,
+            "message-ttl": duration_ms(self.message_ttl) if self.message_ttl else None,
+            "dead-letter-exchange": self.dead_letter_exchange,
+            "dead-letter-routing-key": self.dead_letter_routing_key,
+            "delivery-limit": self.delivery_limit,
+        }
+        return {key: value for key, value in keys.items() if value is not None}
 
     def find_errors(self) -> Iterator[Finding]:
         """Reports keys and arguments that its type does not support."""

@@ -6,8 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from functools import lru_cache
 
 from warren.components.settings.models.topology.vhost import Binding, Vhost
-from warren.components.settings.rabbitmq.arguments import APPLY_TO_EXCHANGES
-from warren.components.settings.rabbitmq.patterns import matches_pattern
+from warren.components.settings.rabbitmq.policy_selection import EXCHANGE, select_definition
 
 RoutingNode = tuple[str, str]
 """An exchange or a queue: "exchange" or "queue", and its name."""
@@ -43,14 +42,7 @@ def find_alternate_exchange(vhost: Vhost, exchange: str) -> str | None:
     declared = vhost.exchanges.get(exchange)
     if declared is not None and declared.alternate_exchange is not None:
         return declared.alternate_exchange
-    winners = sorted(
-        (policy.priority, key)
-        for key, policy in vhost.policies.items()
-        if policy.apply_to in APPLY_TO_EXCHANGES and matches_pattern(policy.pattern, exchange)
-    )
-    if not winners:
-        return None
-    named = vhost.policies[winners[-1][1]].definition.get("alternate-exchange")
+    named = select_definition(vhost.policies, EXCHANGE, exchange).get("alternate-exchange")
     return named if isinstance(named, str) else None
 
 

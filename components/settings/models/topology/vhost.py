@@ -17,14 +17,20 @@ from warren.components.settings.models.topology.parameters import (
 from warren.components.settings.models.topology.permissions import LINK_OBJECT_EXAMPLES
 from warren.components.settings.models.topology.policies import OperatorPolicy, Policy
 from warren.components.settings.models.topology.queues import Queue
-from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES_BY_APPLY_TO
 from warren.components.settings.rabbitmq.exchange_types import (
     DELAYED,
     DELAYED_TYPE,
     ExchangeType,
     validate_exchange_arguments,
 )
-from warren.components.settings.rabbitmq.patterns import matches_pattern, validate_match_time
+from warren.components.settings.rabbitmq.patterns import validate_match_time
+from warren.components.settings.rabbitmq.policy_selection import (
+    list_matching_policies,
+    list_winning_policies,
+    merge_arguments,
+    merge_operator_policy,
+    select_definition,
+)
 from warren.components.settings.validation.model import (
     Finding,
     Loc,
@@ -209,13 +215,17 @@ def exchange_type(vhost: Vhost, exchange: str) -> str | None:
 
 def effective_policy(vhost: Vhost, queue: str) -> Mapping[str, Scalar]:
     """Returns the keys of the declared policy that applies to a declared queue; none without one."""
-    matching = [
-        (policy.priority, key)
-        for key, policy in vhost.policies.items()
-        if vhost.queues[queue].type in QUEUE_TYPES_BY_APPLY_TO[policy.apply_to]
-        and matches_pattern(policy.pattern, queue)
-    ]
-    return vhost.policies[max(matching)[1]].definition if matching else {}
+    return select_definition(vhost.policies, vhost.queues[queue].type, queue)
+
+
+def compute_queue_settings(vhost: Vhost, name: str) -> Mapping[str, Scalar]:
+    """Returns the values in effect on a declared queue, by the keys of policies."""
+    queue = vhost.queues[name]
+    definition = merge_operator_policy(
+        {**effective_policy(vhost, name), **queue.policy_keys},
+        select_definition(vhost.operator_policies, queue.type, name),
+    )
+    return merge_arguments(queue.type, definition, queue.arguments)
 
 
 def find_reserved_names(vhost: Vhost) -> Iterator[Finding]:
@@ -305,15 +315,16 @@ def _validate_policy_patterns(vhost: Vhost) -> Iterator[Finding]:
         for name, policy in getattr(vhost, section).items():
             loc = (section, name, "pattern")
             yield from validate_match_time(loc, policy.pattern, (*vhost.queues, *others))
-    for name in vhost.queues:
-        matching = [
-            (policy.priority, key)
-            for key, policy in vhost.policies.items()
-            if policy.apply_to != "exchanges" and matches_pattern(policy.pattern, name)
-        ]
-        top = max((priority for priority, _ in matching), default=0)
-        winners = sorted(key for priority, key in matching if priority == top)
-        if len(winners) > 1:
+    for name, queue in vhost.queues.items():
+        winners = sorted(list_winning_policies(vhost.policies, queue.type, name))
+        if len(winners) < 2:
+            continue
+        top = vhost.policies[winners[0]].priority
+        # A tie below a policy that RabbitMQ skips may be deployed, so `rules/ignored/` reports that one.
+        if (
+            vhost.policies[list_matching_policies(vhost.policies, queue.type, name)[0]].priority
+            == top
+        ):
             yield (
                 ("policies", winners[0]),
                 f"policies {', '.join(winners)} all match queue '{name}' at priority {top}; RabbitMQ "

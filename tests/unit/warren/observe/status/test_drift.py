@@ -172,7 +172,8 @@ def operating(policy: dict[str, Any]) -> dict[str, Any]:
     [
         ("policies", expiring(), 0),
         ("policies", expiring(**{"apply-to": "all"}), 0),
-        ("policies", expiring(**{"apply-to": "streams"}), 0),
+        ("policies", expiring(**{"apply-to": "quorum_queues"}), 0),
+        ("policies", expiring(definition={"expires": 60_000, "max-age": "1D"}), 2),
         ("policies", expiring(**{"apply-to": "classic_queues"}), 2),
         ("policies", expiring(vhost="other"), 2),
         ("policies", expiring(pattern="^orders$"), 2),
@@ -184,6 +185,7 @@ def test_a_queue_that_expires_may_be_gone_with_its_binding(
     section: str, added: dict[str, Any], missing: int
 ) -> None:
     wanted = declared()
+    wanted["queues"][1]["arguments"] = {"x-queue-type": "quorum"}  # a stream never expires
     wanted[section].append(added)
     live = held(wanted)
     without("queues", name="audit")(live)

@@ -189,3 +189,13 @@
 - stack: trading
   change:
     warren:topology: { vhosts: { orders: { queues: { orders.work: { max_length: 10 } } } } }
+
+# RabbitMQ skipped this policy for quorum queues, as long as it had a key of streams.
+- stack: shop
+  before:
+    warren:topology:
+      vhosts: { shop: { policies: { old: { pattern: ^orders, definition: { max-length-bytes: 1000, max-age: 7D } } } } }
+  change:
+    warren:topology: { vhosts: { shop: { policies: { old: { definition: { max-age: null } } } } } }
+  says: |
+    Policy 'shop/old', max-length-bytes none -> 1,000: messages beyond this limit are dropped
