@@ -9,5 +9,6 @@ COMMITS = {
     "0.6.0": "c30f04ab",
     "0.7.0": "064967aa",
     "0.8.0": "8d7e81a3",
+    "0.9.0": "e981d171",
 }
 """Every release has a commit here, and a folder in `kept/`."""
