@@ -9,11 +9,9 @@ from __future__ import annotations
 import functools
 import hashlib
 import json
-import os
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import Any
 
 import pulumi
@@ -31,6 +29,7 @@ from warren.components.state.deployed import get_known_state
 from warren.components.state.origin import get_running_origin
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.state.resources import OWNED_DEFINITIONS, ResourceKey, read_property
+from warren.components.topology.chart_path import locate_chart
 from warren.components.topology.held_definitions import (
     hold_job_pod,
     hold_owner_document,
@@ -45,7 +44,6 @@ from warren.components.topology.job import (
 )
 from warren.components.topology.release_name import choose_release_name
 
-_CHART = Path(__file__).parent / "removal_chart"
 DIGEST_ANNOTATION = "warren.dev/digest"
 _REMOVAL = "warren.dev/removal"
 _DELETED_FIRST = "warren.dev/deleted-first"
@@ -196,7 +194,7 @@ class OwnedDefinitions(pulumi.ComponentResource):
             name,
             name=choose_release_name(self._args.owner.object_name, self._args.cluster),
             namespace=self._namespace,
-            chart=_locate_chart(),
+            chart=locate_chart(),
             values=self._args.cluster.facts.apply(build_values),
             timeout=660,  # longer than the Job's own deadline
             max_history=2,
@@ -271,11 +269,3 @@ def _build_spec(
     labels = JOB.labels(facts.context, facts.region)
     names = BrokerNames(facts.context.namespace)
     return build_job_spec(facts.broker, names, labels, document, annotations)
-
-
-def _locate_chart() -> str:
-    """Returns the chart's path. Inside the project it is relative, and so the same on every machine."""
-    project = pulumi.get_root_directory()
-    if project and _CHART.is_relative_to(project) and Path(project) == Path.cwd():
-        return f".{os.sep}{_CHART.relative_to(project)}"
-    return str(_CHART)
