@@ -18,23 +18,24 @@ from warren.observe.status.links import describe_stray_link
 _LONGEST = 200
 """Characters of RabbitMQ's reason that are shown."""
 
-WRONG_HOST = "the other broker's certificate did not pass the check of its host name"
+WRONG_HOST = "the other broker's certificate is for another host name"
 
 _REASONS = {
+    "auth_failure": "the other broker refused the login",
+    "not_allowed": "the vhost does not exist, or the user may not use it",
+    "ACCESS_REFUSED": "the user lacks a permission in the other broker",
     "hostname_check_failed": WRONG_HOST,
     "unknown_ca": "a certificate is from an unknown CA",
     "certificate_expired": "a certificate has expired",
+    "tls_alert": "the TLS handshake failed",
     "econnrefused": "the other broker refused the connection",
     "nxdomain": "the other broker's name is not in DNS",
     "unknown_host": "the other broker's name is not in DNS",
     "unreach": "there is no route to the other broker",
     "etimedout": "the other broker does not answer",
     "timeout": "the other broker does not answer",
-    "auth_failure": "the other broker refused the login",
-    "not_allowed": "the vhost does not exist, or the user may not use it",
-    "tls_alert": "the TLS handshake failed",
 }
-"""By a part of the Erlang term that RabbitMQ reports."""
+"""By a part of the Erlang term that RabbitMQ reports. `warren_topology_link_states` has the same table."""
 
 
 def get_declared_parameter(document: JsonMapping, name: str) -> JsonMapping:

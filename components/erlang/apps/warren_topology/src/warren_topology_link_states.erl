@@ -15,6 +15,7 @@
 -define(SETTLED_CHECK, 3).
 
 %% Parts of the Erlang terms that RabbitMQ reports, in words. No wait ends a refusal by a broker outside.
+%% `warren/observe/status/parameters.py` has the same table.
 -define(REFUSALS,
         [{"auth_failure", "the other broker refused the login"},
          {"not_allowed", "the vhost does not exist, or the user may not use it"},
@@ -22,6 +23,7 @@
 -define(FAULTS,
         [{"hostname_check_failed", "the other broker's certificate is for another host name"},
          {"unknown_ca", "a certificate is from an unknown CA"},
+         {"certificate_expired", "a certificate has expired"},
          {"tls_alert", "the TLS handshake failed"},
          {"econnrefused", "the other broker refused the connection"},
          {"nxdomain", "the other broker's name is not in DNS"},
