@@ -3,12 +3,19 @@
 import signal
 import sys
 import threading
+from importlib.util import find_spec
 from types import FrameType
 
 RESEND_DELAY_SECONDS = 0.01
 
 
 def main() -> None:
+    # Locks, files' owners and signals are those of POSIX.
+    if find_spec("fcntl") is None:
+        print(
+            "warren: the command needs Linux or macOS. On Windows, run it in WSL.", file=sys.stderr
+        )
+        sys.exit(2)
     sys.unraisablehook = _resend_dropped_interrupt
     interrupted = _watch_for_interrupt()
     try:

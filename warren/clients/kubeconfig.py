@@ -42,6 +42,10 @@ _PLAIN_USER = {
 }
 
 
+class MissingContextError(WarrenError):
+    """The kubeconfig or its context does not exist. The remedy names the stack file's keys."""
+
+
 @dataclass(frozen=True)
 class ApiAccess:
     """Access to an API server.
@@ -78,7 +82,7 @@ def load_access(kubeconfig: str | None, context: str, directory: Path) -> ApiAcc
         shown = (
             "in the settings" if kubeconfig and is_kubeconfig_content(kubeconfig) else kubeconfig
         )
-        raise WarrenError(
+        raise MissingContextError(
             f"The kubeconfig {shown or 'of the user'} has no context '{context}' "
             f"(it has: {', '.join(contexts) or 'none'}).",
             "Correct warren:regions.<region>.context, or the kubeconfig that it names.",
@@ -193,7 +197,15 @@ def _choose_proxy(cluster: Mapping[str, Any], server: str) -> str | None:
         return None
     scheme, given, _ = found.partition("://")
     if given and scheme not in ("http", "https"):
-        raise ValueError(f"the proxy {scheme}://... is no HTTP proxy")
+        where = "proxy-url" if cluster.get("proxy-url") else f"{url.scheme.upper()}_PROXY"
+        raise WarrenError(
+            f"The proxy {scheme}://... in {where} is no HTTP proxy, and warren's commands have no SOCKS.",
+            f"Name an HTTP proxy in {where}. Or forward the API's port, as by `ssh -L 6443:{url.hostname}:"
+            f"{url.port or 443} BASTION`, and give the kubeconfig's cluster "
+            "`server: https://127.0.0.1:6443` and "
+            f"`tls-server-name: {cluster.get('tls-server-name') or url.hostname}`, without {where}.",
+            exit_code=2,
+        )
     return found if given else f"http://{found}"
 
 
@@ -311,7 +323,7 @@ def _load_kubeconfig(kubeconfig: str | None, directory: Path) -> tuple[dict[str,
         try:
             text = file.read_text()
         except OSError as error:
-            raise WarrenError(
+            raise MissingContextError(
                 f"Cannot read the kubeconfig {file} ({error.strerror}).",
                 "Correct warren:regions.<region>.kubeconfig. If it is the lab's, start the lab: "
                 f"{suggest_command('python -m lab up')}.",

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from warren.clients.kubeconfig import MissingContextError
 from warren.clients.kubernetes import Cluster
 from warren.clients.stack.records import (
     Access,
@@ -103,7 +104,7 @@ def _read_region(name: str, access: Access, directory: Path) -> Record:
     context = access.contexts[name]
     try:
         cluster = Cluster(access.kubeconfig, context, directory)
-    except WarrenError as error:
+    except MissingContextError as error:
         raise WarrenError(
             error.message, f"Correct --context {name}={context}, or the kubeconfig.", 2
         ) from None

@@ -25,6 +25,12 @@ _MAX_YAML_VALUES = 1_000_000
 
 _BARE_TEMPLATE = re.compile(r"^( *(?:- )?[\w.-]+: +)(\{\{.*\}\}.*)$", re.MULTILINE)
 
+_TEMPLATE_ACTION = re.compile(r"[$%]\{[^}\n]*\}?|\{\{.*?\}\}|\{%.*?%\}|<%.*?%>")
+"""Matches an action of Terraform, Helm, Jinja or ERB."""
+
+_ACTION_LENGTH = 500
+"""How far an action is looked for around an error: an export is one line of megabytes."""
+
 _JSON_OR_COMMENT = re.compile(
     r'((?:"(?:[^"\\]++|\\.)*+"?|[^"/#]++)++)|(?://|#)[^\n]*|/\*.*?(?:\*/|\Z)', re.DOTALL
 )
@@ -87,6 +93,13 @@ def parse_json(text: str, file: Path) -> dict[str, Any]:
     try:
         document = json.loads(text)
     except json.JSONDecodeError as error:
+        if _is_in_template_action(text, error.pos):
+            raise WarrenError(
+                f"{file} is a template, and no JSON until it is rendered (line {error.lineno}).",
+                "Import the rendered file, or export the running broker's definitions: "
+                "rabbitmqctl export_definitions FILE.",
+                2,
+            ) from None
         if error.msg.startswith("Unterminated") or re.fullmatch(r"[\w.-]*\s*", text[error.pos :]):
             raise WarrenError(
                 f"{file} ends in the middle, after {len(text)} characters.", "Export it again.", 2
@@ -99,6 +112,12 @@ def parse_json(text: str, file: Path) -> dict[str, Any]:
     if not isinstance(document, dict):
         raise nothing_to_import_error(file)
     return cast("dict[str, Any]", document)
+
+
+def _is_in_template_action(text: str, position: int) -> bool:
+    start = max(text.rfind("\n", 0, position) + 1, position - _ACTION_LENGTH)
+    actions = _TEMPLATE_ACTION.finditer(text, start, position + _ACTION_LENGTH)
+    return any(action.start() <= position < action.end() for action in actions)
 
 
 def parse_yaml_mappings(text: str, file: Path) -> list[Any]:

@@ -128,3 +128,10 @@ def test_querying_a_stack_imports_no_sdk(tmp_path: Path) -> None:
 def test_import_check_detects_heavy_modules() -> None:
     assert "pulumi" in heavy(loaded(SCRIPT, "warren.plan.sdk.program"))
     assert heavy(["warren.components.link_definitions", "pulumi_aws.ec2", "kubernetes.client"])
+
+
+def test_python_of_windows_gets_a_plain_message() -> None:
+    script = "import runpy, sys; sys.modules['fcntl'] = None; runpy.run_module('warren', run_name='__main__')"
+    done = subprocess.run([sys.executable, "-c", script, "plan"], capture_output=True, check=False)
+    assert done.returncode == 2
+    assert done.stderr == b"warren: the command needs Linux or macOS. On Windows, run it in WSL.\n"

@@ -209,6 +209,17 @@ def test_a_context_that_cannot_be_read_is_not_left_out_silently(clusters, tmp_pa
     assert "Correct --context west=mistyped" in status["problems"][0]
 
 
+def test_named_context_keeps_the_remedy_for_its_proxy(tmp_path):
+    cluster = {"server": "https://127.0.0.1:1", "proxy-url": "socks5://127.0.0.1:1"}
+    config = {
+        "clusters": [{"name": "east", "cluster": cluster}],
+        "contexts": [{"name": "east", "context": {"cluster": "east"}}],
+    }
+    (file := tmp_path / "socks").write_text(json.dumps(config))
+    result = run(f"status --context east=east --kubeconfig {file}", tmp_path)
+    assert "Name an HTTP proxy in proxy-url" in str(result.exception)
+
+
 def test_a_cluster_without_a_record_asks_for_one_update(clusters, state, tmp_path):
     del clusters.east.objects[f"{SECRETS}/{OUTPUTS_SECRET}"]
     assert "pulumi up" in str(run("status --context east=of-east", tmp_path).exception)

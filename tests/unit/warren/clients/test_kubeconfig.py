@@ -146,8 +146,15 @@ def test_unusable_credentials_name_the_context_and_a_remedy(tmp_path: Path) -> N
         WarrenError, match=r"Cannot use the credentials of context 'test'.*not-there"
     ):
         reached(tmp_path, {}, **{"certificate-authority": "not-there"})
-    with pytest.raises(WarrenError, match=r"socks5://\.\.\. is no HTTP proxy"):
+
+
+def test_socks_proxy_is_refused_with_ways_that_work(tmp_path: Path) -> None:
+    with pytest.raises(
+        WarrenError, match=r"have no SOCKS.*HTTP proxy in proxy-url.*ssh -L"
+    ) as caught:
         reached(tmp_path, {}, **{"proxy-url": "socks5://user:secret@p.test"})
+    assert "secret" not in str(caught.value)
+    assert "credentials" not in str(caught.value)
 
 
 @pytest.mark.parametrize(
