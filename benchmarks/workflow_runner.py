@@ -100,6 +100,7 @@ class Runner:
         environments: the repository's GitHub environments.
         variables: the repository's own.
         other_runs: what GitHub's API lists as in progress.
+        aws_regions: the regions of AWS in which a sign-in succeeds.
         interruption: of the next step that has its name.
     """
 
@@ -109,6 +110,7 @@ class Runner:
     environments: Mapping[str, GitHubEnvironment]
     variables: dict[str, str] = field(default_factory=dict[str, str])
     other_runs: list[dict[str, Any]] = field(default_factory=list[dict[str, Any]])
+    aws_regions: set[str] = field(default_factory=set[str])
     interruption: Interruption | None = None
     actor: str = "member"
     _count: int = 0
@@ -304,7 +306,7 @@ class _Job:
         shell.kill()
 
     def _imitate_action(self, action: str, given: Mapping[str, str]) -> tuple[bool, str]:
-        """Returns whether the action has succeeded, and its output. Those that need a cloud fail."""
+        """Returns whether the action has succeeded, and its output. Clouds are down by default."""
         workspace, artifacts = self._runner.workspace, self._runner.directory / "artifacts"
         match action.partition("@")[0]:
             case "actions/checkout":
@@ -326,6 +328,11 @@ class _Job:
             case "actions/download-artifact":
                 for artifact in artifacts.glob(given["pattern"]):
                     shutil.copytree(artifact, workspace / given.get("path", ""), dirs_exist_ok=True)
+            case "aws-actions/configure-aws-credentials" if (
+                given["aws-region"] in self._runner.aws_regions
+            ):
+                with (self._temporary / "ENV").open("a", encoding="utf-8") as file:
+                    file.write(f"AWS_REGION={given['aws-region']}\nAWS_ACCESS_KEY_ID=signed-in\n")
             case name if name not in _PRESENT:
                 return False, f"{name} reaches no cloud here"
             case _:

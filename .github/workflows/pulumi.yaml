@@ -160,8 +160,36 @@ jobs:
           # An IAM role allows 3600 unless told (warren docs clouds).
           role-duration-seconds: ${{ inputs.command == 'up' && '7200' || '3600' }}
           retry-max-attempts: 3
+      # AWS_REGION has the state, and a failover can do without the state. The new primary's region is up.
+      - name: Find the new primary's region of AWS
+        id: survivor
+        if: steps.aws.outcome == 'failure' && inputs.command == 'failover'
+        env:
+          PLACES: ${{ vars.AWS_PLACES }}
+          TO: ${{ inputs.to }}
+        run: |
+          read -ra places <<< "$PLACES"
+          for place in "${places[@]}"; do
+            [ "${place%=*}" != "$TO" ] || echo "region=${place#*=}" >> "$GITHUB_OUTPUT"
+          done
+      - name: Sign in to AWS there
+        id: aws-survivor
+        if: steps.survivor.outputs.region != ''
+        continue-on-error: true
+        timeout-minutes: 1
+        uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ steps.survivor.outputs.region }}
+          role-session-name: warren-${{ github.run_id }}
+          retry-max-attempts: 3
+      - name: Keep the providers' default region
+        if: steps.survivor.outputs.region != ''
+        env:
+          REGION: ${{ vars.AWS_REGION }}
+        run: printf '%s=%s\n' AWS_REGION "$REGION" AWS_DEFAULT_REGION "$REGION" >> "$GITHUB_ENV"
       - name: Go on without AWS
-        if: steps.aws.outcome == 'failure'
+        if: steps.aws.outcome == 'failure' && steps.aws-survivor.outcome != 'success'
         run: |
           echo "::warning::The sign-in to AWS failed. Whatever needs AWS will fail too."
           # AWS' provider does not start without credentials, even for a lost region that it asks nothing.

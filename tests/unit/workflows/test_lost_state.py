@@ -41,6 +41,17 @@ def test_failover_without_the_state_uses_the_standbys_context(repository, part):
     assert "epoch: 2" in ask_remote(repository, "show", "failover/1-1:Pulumi.prod.yaml")
 
 
+@pytest.mark.parametrize(("to", "key"), [("west", "signed-in"), ("on-azure", "not-signed-in")])
+def test_failover_signs_in_to_aws_without_the_states_region(repository, to, key):
+    places = "east=us-east-2 west=us-west-2"
+    repository.variables |= {"AWS_ROLE": "role", "AWS_REGION": "ca-central-1", "AWS_PLACES": places}
+    repository.runner.aws_regions = {"us-west-2"}
+    run = repository.runner.run_workflow("failover", to=to, lost="east")
+    variables = run.find_step("Choose how to fail over").environment
+    assert variables["AWS_ACCESS_KEY_ID"] == key
+    assert variables.get("AWS_REGION") != "us-west-2"
+
+
 def test_update_without_the_key_names_the_other_way(repository):
     (repository.programs / "key-error").write_text("error: 503")
     run = repository.runner.run_workflow("failover", to="west", lost="east", update="true")

@@ -115,6 +115,8 @@ if not pulumi.Config().get_bool("has_github_provider"):
 # The deploying role can create only roles with this boundary.
 aws.iam.Policy("boundary", name="warren-boundary", policy=json.dumps(boundary), opts=opts)
 
+# A failover signs in at the new primary's region if the state's region does not answer.
+places = " ".join(f"{name}={region['region']}" for name, region in regions.items())
 variables: dict[str, dict[str, pulumi.Input[str]]] = {}
 for name, environments in pipeline.ENVIRONMENTS.items():
     subjects = [subject for item in environments for subject in repository.list_subjects(item)]
@@ -159,7 +161,7 @@ for name, environments in pipeline.ENVIRONMENTS.items():
         own = f"{name}-{number}"
         policy = aws.iam.Policy(own, name=f"warren-{own}", policy=json.dumps(part), opts=opts)
         aws.iam.RolePolicyAttachment(own, role=role.name, policy_arn=policy.arn, opts=opts)
-    variables[name] = {"AWS_ROLE": role.arn, "AWS_REGION": location}
+    variables[name] = {"AWS_ROLE": role.arn, "AWS_REGION": location, "AWS_PLACES": places}
 
 backend = state and pulumi.Output.concat("s3://", state[0].bucket, "?region=", location)
 pipeline.export_commands(repository, backend, variables)
