@@ -1,40 +1,117 @@
-"""The steps of examples/laptop, on two regions of the lab in place of kind's clusters."""
+"""The commands of examples/laptop/README.md in a newcomer's shell, with the lab in place of kind."""
 
+import os
+import re
+import shlex
+import shutil
+import subprocess
 import sys
+import textwrap
+from pathlib import Path
 
 import pytest
+import yaml
 
+from tests.pulumi import lab_defaults
 from tests.pulumi.conftest import ROOT, needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
-from tests.pulumi.own_stacks import OwnStack
+from tests.pulumi.own_stacks import await_replicated
+from warren.lab.parts import fetch_kubernetes
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
-_ADDRESS = "jsonpath={.items[0].status.addresses[0].address}"
-_ROLES = 'primary="east", standby=["west"], epoch=1'
-_AFTER_LOSS = 'primary="west", standby=["east"], epoch=2, lost=["east"]'
+PAGE = (ROOT / "examples/laptop/README.md").read_text("utf-8")
+# The person who answers Pulumi's questions, on a machine without the internet.
+PULUMI = """export PULUMI_SKIP_UPDATE_CHECK=true PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION=true
+case "$1 $2" in "up " | "stack rm") set -- "$@" --yes ;; esac
+exec {} "$@"
+"""
 
 
-def run_client(stack, action, user, region):
-    """The client ends after ten confirmed or consumed messages."""
-    file = stack.directory / f"{user}.json"
-    file.write_text(
-        stack.warren("client", "--user", user, "--region", region, "--json", "--show-secrets")
+class Shell:
+    """A shell that has only PATH, HOME and KUBECONFIG, and what its commands have exported."""
+
+    def __init__(self, home, directory, kubeconfig):
+        self._directory, self._programs = directory, home / "bin"
+        self._programs.mkdir()
+        (home / "exported").touch()
+        folders = (self._programs, Path(sys.prefix, "bin"), os.environ["PATH"])
+        self._environment = {
+            "PATH": os.pathsep.join(map(str, folders)),
+            "HOME": str(home),
+            "KUBECONFIG": str(kubeconfig),
+        }
+
+    def add_program(self, name, script):
+        (self._programs / name).write_text(f"#!/bin/sh\n{script}\n")
+        (self._programs / name).chmod(0o755)
+
+    def run(self, commands):
+        done = subprocess.run(
+            ["bash", "-ec", f". ~/exported\n{commands}\nexport -p > ~/exported"],
+            cwd=self._directory,
+            env=self._environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        print(f"$ {commands}\n{done.stdout[-6000:]}{done.stderr[-6000:]}", flush=True)
+        assert done.returncode == 0
+        return done.stdout
+
+
+def copy_example(checkout):
+    """Returns the example's folder, whose program takes the lab's image."""
+    directory = shutil.copytree(ROOT / "examples", checkout / "examples") / "laptop"
+    image = {key: lab_defaults.BROKER[key] for key in ("image", "image_pull_policy")}
+    edit_program(directory, "replicas=1,", f"replicas=1, **{image},")
+    return directory
+
+
+def edit_program(directory, old, new):
+    text = (directory / "__main__.py").read_text("utf-8")
+    assert old in text
+    (directory / "__main__.py").write_text(text.replace(old, new))
+
+
+def open_shell(home, directory, lab):
+    (home / ".pulumi").mkdir(parents=True)
+    if (plugins := Path(os.environ["PULUMI_HOME"], "plugins")).exists():
+        (home / ".pulumi/plugins").symlink_to(plugins)
+    config = yaml.safe_load(lab.kubeconfig.read_text())
+    for context in config["contexts"]:
+        context["name"] = context["name"].replace("lab-", "kind-")
+    (home / "kubeconfig").write_text(yaml.safe_dump(config))
+    shell = Shell(home, directory, home / "kubeconfig")
+    shell.add_program("pulumi", PULUMI.format(shlex.quote(shutil.which("pulumi"))))
+    shell.add_program(
+        "kubectl", f'exec {shlex.quote(str(fetch_kubernetes(print) / "kubectl"))} "$@"'
     )
-    stack.site.run(sys.executable, "-m", "examples.client", action, "--settings", file, cwd=ROOT)
+    shell.add_program("kind", "")
+    cut = f"python -m warren.lab cut east --state-dir {shlex.quote(str(lab.kubeconfig.parent))}"
+    shell.add_program("docker", f'[ "$*" = "pause east-control-plane" ] && exec {cut}')
+    return shell
 
 
-def test_messages_sent_to_a_node_port_survive_a_failover(start_site):  # noqa: F811
-    lab, site = start_site("east", "west")
-    stack = OwnStack(site, "laptop")
-    for name in ("east", "west"):
-        stack.pulumi("config", "set", name, site.kubectl(name, "get", "nodes", "-o", _ADDRESS))
-    program = (ROOT / "examples/laptop/__main__.py").read_text().replace("kind-", "")
-    stack.write_text(program)
-    stack.up()
-    run_client(stack, "publish", "shop", "east")
-    stack.await_replica(10)
-    lab.cut("east")
-    stack.write_text(program.replace(_ROLES, _AFTER_LOSS))
-    stack.up()
-    run_client(stack, "consume", "worker", "west")
+def test_messages_sent_to_a_node_port_survive_a_failover(start_site, tmp_path):  # noqa: F811
+    blocks = map(textwrap.dedent, re.findall(r"(?:^    .*\n)+", PAGE, re.M))
+    deploy, publish, fail_over, delete = blocks
+    lab, _ = start_site("east", "west")
+    directory = copy_example(tmp_path / "checkout")
+    shell = open_shell(tmp_path / "newcomer", directory, lab)
+
+    shell.run(deploy)
+    assert "HEALTHY" in shell.run(publish)
+    await_replicated(lambda: shell.run("warren status --json"), 10)
+
+    # Another machine has no copy of the chart.
+    shutil.rmtree(directory / ".warren/removal_chart")
+    shell.run("pulumi preview --refresh --expect-no-changes")
+
+    (roles,) = re.findall(r"`(mq\.Failover\(.*?\))`", PAGE)
+    edit_program(directory, 'mq.Failover(primary="east", standby=["west"], epoch=1)', roles)
+    consumed = re.findall(r"^\S+ message (\d+)$", shell.run(fail_over), re.M)
+    assert consumed == [str(number) for number in range(1, 11)]
+
+    shell.run(delete)

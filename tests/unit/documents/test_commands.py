@@ -98,3 +98,13 @@ def test_command_mentioned_in_prose_exists(page: str, command: str) -> None:
 )
 def test_invalid_command_line_is_detected(command: str) -> None:
     assert refusal(command) is not None
+
+
+def test_page_with_a_local_state_exports_the_passphrase_that_warren_needs() -> None:
+    following = [
+        line
+        for page in PAGES
+        for line in re.findall(r"^ *pulumi login --local\n(.*)", page.read_text("utf-8"), re.M)
+    ]
+    assert following
+    assert [line for line in following if "export PULUMI_CONFIG_PASSPHRASE=" not in line] == []
