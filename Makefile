@@ -8,7 +8,7 @@ WARREN := $(VENV)/bin/warren
 STARTED := $(shell date +%s.%N)
 
 .PHONY: up down status test test-all test-unit test-programs test-tools test-smoke test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
-	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-failover-update bench-vhosts lint docs venv lock clean
+	test-pulumi test-clouds test-newest-sdk soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-failover-update bench-vhosts lint docs venv lock clean
 
 venv: $(VENV)/.made
 
@@ -119,6 +119,16 @@ test-pulumi: venv
 
 test-clouds: venv ## the clouds' resources through the real providers, without an account
 	@$(VENV)/bin/python -m tests.clouds
+
+# In an environment of its own, so that the other targets keep the tested versions.
+NEWEST := $(VENV)/newest-sdk
+
+test-newest-sdk: ## the guards, which read internals of Pulumi's SDK, with the newest SDK that the package allows
+	@$(PYTHON) scripts/virtual_environment.py $(NEWEST) dev --editable
+	@$(NEWEST)/bin/uv pip install --python $(NEWEST) --upgrade-package pulumi --editable .
+	@$(NEWEST)/bin/uv pip show --python $(NEWEST) pulumi
+	@$(NEWEST)/bin/python -m pytest tests/unit/components/shared/test_sdk_internals.py tests/unit/components/guards \
+		tests/unit/components/failover $(IN_PARALLEL)
 
 soak: venv ## what takes longer: tests of tests, linters that are compiled, random stack files (SEED=... for the same again); on the lab watermarks in 50 random runs, every alert fired, more faults
 	@echo "seed $(SEED)"

@@ -1,7 +1,7 @@
 # Every night: all tests on real brokers, `warren drill` there and back under load among them, whose report is
 # kept, and those of the real Pulumi engine. It runs on the lab, so that a fault costs nobody a message.
 # Beside them, the clouds' resources go through their real providers, without an account, and the default
-# image runs on kind.
+# image runs on kind. The guards also run with the newest SDK of Pulumi, before users meet it.
 name: nightly
 
 on:
@@ -83,6 +83,22 @@ jobs:
           pulumi-version: 3.272.0
       - run: make venv
       - run: sudo env "PATH=$PATH" 'WARREN_REQUIRE=root|pulumi' .venv/bin/python -m pytest tests/pulumi -m engine
+
+  newest-sdk:
+    name: the guards with Pulumi's newest SDK
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # an earlier release's own code is run
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.12"
+      - run: make test-newest-sdk
 
   kind:
     name: the default image on kind

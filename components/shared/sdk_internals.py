@@ -161,14 +161,16 @@ def call_at_program_end(ending: Callable[[], None]) -> None:
 def is_registering_transform() -> bool:
     """Returns whether the program is in a call that first waits for all its resources so far."""
     names = ("register_resource_transform", "register_invoke_transform")
+    codes = [inspect.unwrap(_import_name("runtime", name)).__code__ for name in names]
     # The SDK runs the event loop inside that call.
-    return any(frame.f_code.co_name in names for frame, _ in traceback.walk_stack(None))
+    return any(frame.f_code in codes for frame, _ in traceback.walk_stack(inspect.currentframe()))
 
 
 def is_invoking() -> bool:
     """Returns whether the program waits for a provider's function."""
-    frames = (frame for frame, _ in traceback.walk_stack(None))
-    return any(frame.f_globals.get("__name__") == "pulumi.runtime.invoke" for frame in frames)
+    module = _import_name("runtime", "invoke").__module__
+    frames = (frame for frame, _ in traceback.walk_stack(inspect.currentframe()))
+    return any(frame.f_globals.get("__name__") == module for frame in frames)
 
 
 async def wait_for_registrations() -> None:

@@ -25,7 +25,7 @@ pulumi() {
   case "$*" in *"--stack east"* | "stack init east") backend=east ;; *) backend=west ;; esac
   PULUMI_BACKEND_URL="file://$PWD/$backend" command pulumi "$@" --non-interactive
 }
-export PASSWORD='of both stacks' PULUMI_SKIP_CONFIRMATIONS=true
+export PULUMI_SKIP_CONFIRMATIONS=true
 """
 
 

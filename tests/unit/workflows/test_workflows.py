@@ -371,3 +371,14 @@ def test_runner_without_allowed_addresses_is_refused_before_deploying() -> None:
     assert _reached("dev", "").returncode == 0
     (job,) = dict(jobs(FOLDER / "pulumi.yaml")).values()
     assert "inputs.runner" in job["runs-on"]
+
+
+def test_guards_meet_the_newest_sdk_each_night() -> None:
+    assert "make test-newest-sdk" in [step.get("run") for step in steps(FOLDER / "nightly.yaml")]
+    recipe = run("make", "--dry-run", "--directory", str(ROOT), "test-newest-sdk").stdout
+    assert re.search(r"--upgrade-package pulumi .*pytest .*components/guards", recipe, re.S)
+
+
+def test_page_pins_the_tested_sdk() -> None:
+    (pin,) = re.findall(r"^pulumi==\S+", (ROOT / "requirements.txt").read_text("utf-8"), re.M)
+    assert f"\n    {pin}\n" in (ROOT / "docs/components.md").read_text("utf-8")

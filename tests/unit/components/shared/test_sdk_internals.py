@@ -53,6 +53,23 @@ def test_the_wait_for_a_providers_function_is_noticed():
     assert probe_during(invoke, sdk.is_invoking) == [False, True]
 
 
+@pytest.mark.parametrize(
+    ("name", "probe"),
+    [("invoke", sdk.is_invoking), ("register_resource_transform", sdk.is_registering_transform)],
+)
+def test_function_of_the_sdk_is_noticed_under_another_name_and_missed_if_gone(
+    name, probe, monkeypatch
+):
+    def renamed():
+        return probe()
+
+    monkeypatch.setattr(pulumi.runtime, name, renamed)
+    assert renamed()
+    monkeypatch.delattr(pulumi.runtime, name)
+    with pytest.raises(sdk.UnsupportedSdkError, match=name):
+        probe()
+
+
 def test_another_wait_is_taken_for_neither():
     for probe in (sdk.is_invoking, sdk.is_registering_transform):
         assert probe_during(lambda: sdk.wait_for(asyncio.sleep(0)), probe) == [False, False]
