@@ -105,9 +105,12 @@ def test_messages_sent_to_a_node_port_survive_a_failover(start_site, tmp_path): 
     assert "HEALTHY" in shell.run(publish)
     await_replicated(lambda: shell.run("warren status --json"), 10)
 
-    # Another machine has no copy of the chart.
-    shutil.rmtree(directory / ".warren/removal_chart")
-    shell.run("pulumi preview --refresh --expect-no-changes")
+    # As on a colleague's machine: warren is installed elsewhere, and the folder is a fresh clone.
+    packages = shutil.copytree(ROOT / "warren", tmp_path / "python3.13/warren").parent
+    shutil.rmtree(directory / ".warren")
+    elsewhere = f"PYTHONPATH={shlex.quote(str(packages))}"
+    assert str(packages) in shell.run(f"{elsewhere} python -c 'import warren; print(warren)'")
+    shell.run(f"{elsewhere} pulumi preview --refresh --expect-no-changes")
 
     (roles,) = re.findall(r"`(mq\.Failover\(.*?\))`", PAGE)
     edit_program(directory, 'mq.Failover(primary="east", standby=["west"], epoch=1)', roles)

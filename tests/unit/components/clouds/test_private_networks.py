@@ -1,92 +1,32 @@
 """Two regions behind internal load balancers, after the remedies that warren's refusals name."""
 
-import importlib
-
 import pulumi
 import pytest
 from pulumi_kubernetes import Provider
 
 import warren.components as mq
-from tests.support.cloud_regions import CLOUDS, OPERATORS, errors, region, values
-from tests.support.global_names import TOPOLOGY
+from tests.support.cloud_regions import CLOUDS, OPERATORS, errors, region
 from tests.unit.components.clouds.private_stacks import (
+    APPLICATIONS,
     EAST,
     INTERNAL,
+    NETWORKS,
     WEST,
-    describe_zone,
+    advertise,
+    build_components,
+    build_stack_file,
+    create_brokers,
+    describe_service,
+    describe_stack,
     find_served_region,
 )
+from tests.unit.components.guards.updates import Update
 from warren import testing
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.rules.client_failover import compute_client_failover
 from warren.components.settings.rules.ranges import validate_firewall
 from warren.components.settings.rules.warnings import list_warnings
-
-NETWORKS = {"east": "10.10.0.0/16", "west": "10.20.0.0/16"}
-APPLICATIONS = "10.99.0.0/16"
-GLOBAL_ACCESS = {"networking.gke.io/internal-load-balancer-allow-global-access": "true"}
-PLACES = {
-    "aws": {"east": {"region": "us-east-2"}, "west": {"region": "us-west-2"}},
-    "azure": {"east": {"location": "eastus2"}, "west": {"location": "westus3"}},
-    "gcp": {"east": {"region": "us-east1"}, "west": {"region": "us-west1"}},
-}
-
-
-def describe_service(cloud):
-    return {"annotations": INTERNAL[cloud] | (GLOBAL_ACCESS if cloud == "gcp" else {})}
-
-
-def advertise(cloud, name):
-    """Cloud DNS takes only addresses."""
-    host = NETWORKS[name].replace("0/16", "9") if cloud == "gcp" else f"{name}.corp.example"
-    return {"host": host}
-
-
-def describe_stack(cloud, roles, allowed=APPLICATIONS, service=None):
-    regions = {
-        name: region(
-            cloud, **PLACES[cloud][name], network={"cidr": cidr}, advertise=advertise(cloud, name)
-        )
-        for name, cidr in NETWORKS.items()
-    }
-    return values(
-        regions,
-        naming={"cloud": cloud, **describe_zone(cloud)},
-        topology=TOPOLOGY,
-        dr={**roles, "shape": "active-passive", "replicate": "queues"},
-        broker={"service": {"allowed_sources": [allowed], **(service or describe_service(cloud))}},
-    )
-
-
-def build_stack_file(cloud, roles):
-    build(parse(describe_stack(cloud, roles)))
-
-
-def create_brokers(cloud, name, **arguments):
-    left_out = ("cloud", "network")
-    place = {key: value for key, value in region(cloud).items() if key not in left_out}
-    kubernetes = importlib.import_module(f"warren.components.{cloud}").Cluster(
-        name, **place | PLACES[cloud][name], network={"cidr": NETWORKS[name]}
-    )
-    return mq.RabbitMQCluster(
-        name,
-        kubernetes=kubernetes,
-        domain="mq.example.com",
-        allowed_sources=[APPLICATIONS],
-        service=describe_service(cloud),
-        advertise=advertise(cloud, name),
-        **arguments,
-    )
-
-
-def build_components(cloud, roles):
-    dr = mq.Failover(**roles)
-    ca = mq.CertificateAuthority("ca")
-    for name in NETWORKS:
-        create_brokers(cloud, name, failover=dr, authority=ca)
-    module = importlib.import_module(f"warren.components.{cloud}")
-    module.Dns("names", failover=dr, **describe_zone(cloud))
 
 
 def list_admitted(stack, name):
@@ -105,6 +45,20 @@ def test_peered_regions_admit_each_other_and_the_name_follows(cloud, program, ro
     assert NETWORKS["west"] in list_admitted(stack, "east")
     assert NETWORKS["east"] in list_admitted(stack, "west")
     assert find_served_region(cloud, stack) == roles["primary"]
+
+
+@pytest.mark.parametrize(
+    ("cloud", "record"),
+    [("aws", "Record names-amqp-first"), ("azure", "Profile names"), ("gcp", "RecordSet names")],
+)
+def test_update_moves_the_name_while_the_old_primary_is_lost(cloud, record):
+    def write_program(roles):
+        return f"from {build_components.__module__} import *\nbuild_components({cloud!r}, {roles})"
+
+    deployed = Update().run(write_program(EAST))
+    failover = deployed.prepare_next().run(write_program(WEST | {"epoch": 3, "lost": ["east"]}))
+    assert record in failover.list_changes()
+    assert "Left for" not in failover.read_summary()
 
 
 def test_advertised_name_of_an_internal_load_balancer_promises_no_time():
