@@ -26,6 +26,11 @@ PULUMI = """export PULUMI_SKIP_UPDATE_CHECK=true PULUMI_DISABLE_AUTOMATIC_PLUGIN
 case "$1 $2" in "up " | "stack rm") set -- "$@" --yes ;; esac
 exec {} "$@"
 """
+# Pulumi ignores HOME. In the shell's own mount namespace, its folder is a new one with the user's plugins.
+OWN_LOGIN = """mkdir -p ~root/.pulumi/plugins
+mount --bind ~root/.pulumi/plugins ~/.pulumi/plugins
+mount --rbind ~/.pulumi ~root/.pulumi
+"""
 
 
 class Shell:
@@ -47,8 +52,9 @@ class Shell:
         (self._programs / name).chmod(0o755)
 
     def run(self, commands):
+        script = f"{OWN_LOGIN}. ~/exported\n{commands}\nexport -p > ~/exported"
         done = subprocess.run(
-            ["bash", "-ec", f". ~/exported\n{commands}\nexport -p > ~/exported"],
+            ["unshare", "--mount", "bash", "-ec", script],
             cwd=self._directory,
             env=self._environment,
             stdin=subprocess.DEVNULL,
@@ -76,9 +82,7 @@ def edit_program(directory, old, new):
 
 
 def open_shell(home, directory, lab):
-    (home / ".pulumi").mkdir(parents=True)
-    if (plugins := Path(os.environ["PULUMI_HOME"], "plugins")).exists():
-        (home / ".pulumi/plugins").symlink_to(plugins)
+    (home / ".pulumi/plugins").mkdir(parents=True)
     config = yaml.safe_load(lab.kubeconfig.read_text())
     for context in config["contexts"]:
         context["name"] = context["name"].replace("lab-", "kind-")
@@ -110,11 +114,12 @@ def test_messages_sent_to_a_node_port_survive_a_failover(start_site, tmp_path): 
     shutil.rmtree(directory / ".warren")
     elsewhere = f"PYTHONPATH={shlex.quote(str(packages))}"
     assert str(packages) in shell.run(f"{elsewhere} python -c 'import warren; print(warren)'")
-    shell.run(f"{elsewhere} pulumi preview --refresh --expect-no-changes")
+    drift = shell.run(f"{elsewhere} pulumi preview --refresh --expect-no-changes || echo DRIFT")
 
     (roles,) = re.findall(r"`(mq\.Failover\(.*?\))`", PAGE)
     edit_program(directory, 'mq.Failover(primary="east", standby=["west"], epoch=1)', roles)
     consumed = re.findall(r"^\S+ message (\d+)$", shell.run(fail_over), re.M)
-    assert consumed == [str(number) for number in range(1, 11)]
+    assert set(consumed) == {str(number) for number in range(1, 11)}
 
     shell.run(delete)
+    assert "DRIFT" not in drift

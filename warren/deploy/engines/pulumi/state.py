@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import json
 import os
+import pwd
 import secrets
 import shlex
 import socket
@@ -110,12 +111,21 @@ def logged_in_backend(project: Project) -> str | None:
     main = _read_yaml_mapping(project.directory / "Pulumi.yaml")
     if url := cast("dict[str, Any]", main.get("backend") or {}).get("url"):
         return str(url)
-    home = Path(os.environ.get("PULUMI_HOME", Path.home() / ".pulumi"))
     try:
-        current = json.loads((home / "credentials.json").read_text()).get("current")
+        current = json.loads((locate_pulumi_home() / "credentials.json").read_text()).get("current")
     except (OSError, ValueError):
         return None
     return str(current) if current else None
+
+
+def locate_pulumi_home() -> Path:
+    """Returns the folder of Pulumi's login. Pulumi goes by the user's entry in passwd, not by HOME."""
+    if given := os.environ.get("PULUMI_HOME"):
+        return Path(given)
+    try:
+        return Path(pwd.getpwuid(os.getuid()).pw_dir, ".pulumi")
+    except KeyError:
+        return Path.home() / ".pulumi"
 
 
 def write_settings_copy(project: Project, base: Path | None = None) -> Path:
