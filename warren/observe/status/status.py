@@ -203,6 +203,7 @@ def assess_stack(
                 regions[primary].uncopied if primary in regions else [], primary
             ),
             *unprotected.describe_inventories(serving, standbys, outputs.links, states),
+            *unprotected.describe_client_losses(serving, states),
         ],
         voters=voters,
         has_own_program=bool(outputs.declared_by),

@@ -9,6 +9,7 @@ from warren.components.shared.stack_outputs import LinkOutputs
 from warren.observe.status.drift import Document
 from warren.recover.detection import unprotected as inventories
 from warren.recover.detection.agent_reports import States
+from warren.recover.detection.clients import list_client_losses
 from warren.recover.detection.replicas import is_replicated
 
 SHOWN = 5
@@ -106,6 +107,14 @@ def describe_inventories(
                 f"Consumers get them when {closed} is open again"
             )
     yield from sorted(remedies)
+
+
+def describe_client_losses(serving: Sequence[str], states: States) -> Iterator[str]:
+    """Yields what `status` says of retained messages, and of streams whose readers could lose their place."""
+    for source in serving:
+        for standby in inventories.list_standbys(states.get(source)):
+            losses = list_client_losses(source, standby, states, is_active_active=len(serving) > 1)
+            yield from (f"a promotion of {standby} would not carry {text}" for text in losses)
 
 
 def describe_unlinked_standbys(

@@ -75,12 +75,14 @@ class Inventory:
         age_seconds: of the count; for a standby's copy of it, at that region's last heartbeat.
         queues: those that are not carried wholly, also empty ones.
         carried: queues whose messages were all examined and are all carried. Only the region itself says so.
+        retained: MQTT's retained messages, which are in no queue and block nothing.
     """
 
     at: int
     age_seconds: float
     queues: Sequence[UnprotectedQueue]
     carried: Collection[str] = field(default=(), repr=False)
+    retained: int = 0
 
     @property
     def nonempty_queues(self) -> list[UnprotectedQueue]:
@@ -141,6 +143,7 @@ def _parse_inventory(summary: JsonMapping | None, now: int | None) -> Inventory 
             for name, row in rows
         ],
         {"/".join(queue) for queue in summary.get("carried", ())},
+        summary.get("retained", 0),
     )
 
 

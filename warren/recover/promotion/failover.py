@@ -12,6 +12,7 @@ from warren.errors import WarrenError
 from warren.project.polling import poll
 from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection import roles
+from warren.recover.detection.clients import list_client_losses
 from warren.recover.detection.synchronous import assess_synchronous_standby
 from warren.recover.detection.unprotected import read_received_inventory
 from warren.recover.detection.voters import parse_voter
@@ -136,6 +137,9 @@ class Failover:
             counted_at=None if inventory is None else inventory.at,
             synchronous=assess_synchronous_standby(
                 self._to, self._lost, {self._to: state}, declared_choice
+            ),
+            client_losses=list_client_losses(
+                self._lost, self._to, {self._to: state}, is_active_active=taken is not None
             ),
         )
         is_open = taken is not None and self._to not in taken

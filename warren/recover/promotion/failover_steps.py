@@ -62,7 +62,8 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
 
     def list_losses(self) -> list[str]:
         """Says which messages are lost until the lost region is back."""
-        return [*self.preflight.lacking, *_list_unprotected(self.to, self.source, self.preflight)]
+        unprotected = _list_unprotected(self.to, self.source, self.preflight)
+        return [*self.preflight.lacking, *unprotected, *self.preflight.client_losses]
 
     def list_synchronous_cautions(self) -> list[str]:
         """Names a standby that is a better choice, and says if publishes will be nacked."""

@@ -74,6 +74,7 @@ class FailoverPreflight:
         counted_at: When it counted them last, in milliseconds since 1970; None if unknown.
         replica: The replica that is restored; None with another delivery method.
         synchronous: What it means for synchronous queues; None without them.
+        client_losses: What the brokers keep for clients, and the promotion does not carry.
     """
 
     method: str
@@ -91,6 +92,7 @@ class FailoverPreflight:
     counted_at: int | None = None
     replica: Replica | None = None
     synchronous: SynchronousStandby | None = None
+    client_losses: Sequence[str] = ()
 
     @property
     def is_outdated(self) -> bool:
@@ -123,6 +125,7 @@ class SwitchoverPreflight:
         unprotected_reasons: The `reasons` that are about unprotected messages.
         replica: The new primary's replica of the old one; None with another delivery method.
         recovered_queues: The number of queues whose unreplicated messages a failback delivers first.
+        client_losses: What the brokers keep for clients, and the promotion does not carry.
     """
 
     method: str
@@ -137,6 +140,7 @@ class SwitchoverPreflight:
     unprotected_reasons: Sequence[str] = ()
     replica: Replica | None = None
     recovered_queues: int = 0
+    client_losses: Sequence[str] = ()
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -145,6 +149,7 @@ class SwitchoverPreflight:
             "reasons": list(self.reasons),
             "notes": list(self.notes),
             "unprotected": unprotected_to_json(self.unprotected),
+            "client_losses": list(self.client_losses),
             "replica": None if self.replica is None else asdict(self.replica),
         }
 

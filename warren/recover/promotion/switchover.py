@@ -12,6 +12,7 @@ from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command
 from warren.recover.decision.unfinished import describe_running
 from warren.recover.detection import roles
+from warren.recover.detection.clients import list_client_losses
 from warren.recover.detection.revisions import list_outdated_reasons
 from warren.recover.detection.roles import Role
 from warren.recover.detection.unprotected import (
@@ -156,6 +157,7 @@ class Switchover:
             unprotected=None if inventory is None else inventory.nonempty_queues,
             unprotected_reasons=list_obstacles(inventory, primary, NON_BLOCKING_REASONS),
             replica=ready.replica,
+            client_losses=list_client_losses(primary, self._to, states),
         )
 
     def _check_active_active(

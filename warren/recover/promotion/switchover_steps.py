@@ -16,6 +16,7 @@ from typing import Any
 from warren.clients.stack.region import LiveRegion
 from warren.errors import WarrenError
 from warren.project.progress import Progress
+from warren.recover.detection.clients import describe_retained
 from warren.recover.detection.unprotected import Inventory, UnprotectedQueue
 from warren.recover.journal.entry import Entry
 from warren.recover.journal.journal import create_entry, read_merged_entries
@@ -147,12 +148,15 @@ class SwitchoverProcedure(Promotion[SwitchoverResult], ABC):
 
     def _await_result_and_end_entry(self) -> SwitchoverResult:
         # Where no region has closed, no message is out of its consumers' reach.
-        role, stranded = "serves its own traffic again", []
+        role, stranded, left = "serves its own traffic again", [], list[str]()
         if self.preflight.taken is None:
             inventory = self._final_inventory
             role, stranded = "is primary", None if inventory is None else inventory.nonempty_queues
+            left = [
+                f"not carried over: {text}" for text in describe_retained(inventory, self.source)
+            ]
         summary, delivery = self._summarize(
-            f"{self.to} {role} since {self._serving_since}", stranded
+            "; ".join([*left, f"{self.to} {role} since {self._serving_since}"]), stranded
         )
         return SwitchoverResult(**vars(self._close_journals(summary, delivery)), stranded=stranded)
 

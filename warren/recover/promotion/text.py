@@ -105,15 +105,21 @@ def format_switchover_plan(procedure: SwitchoverProcedure) -> str:
 def _list_stranded(procedure: SwitchoverProcedure) -> list[str]:
     preflight, links = procedure.preflight, procedure.scope.outputs.links
     pause = f"Nobody can publish from when {preflight.source} closes until {procedure.to} is open."
+    others = [f"  {text}" for text in preflight.client_losses]
+    others = ["Not carried over:", *others] if others else []
     if preflight.unprotected is None:
-        return [f"Not delivered: unknown, since {preflight.source} has not counted. {pause}"]
+        return [
+            f"Not delivered: unknown, since {preflight.source} has not counted. {pause}",
+            *others,
+        ]
     if not preflight.unprotected:
-        return [f"Lost: nothing. {pause}"]
+        return [f"Lost{' of queues' if others else ''}: nothing. {pause}", *others]
     return [
         f"Not delivered, since unprotected. They stay in {preflight.source} until it is primary again:",
         *(f"  {item.describe()}" for item in preflight.unprotected),
         f"{suggest_protection(is_replicated=is_replicated(links, preflight.source, procedure.to))}.",
         pause,
+        *others,
     ]
 
 

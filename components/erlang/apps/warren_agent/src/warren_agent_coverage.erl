@@ -13,7 +13,7 @@
 %% copied, but these messages passed no copied exchange.
 -type reason() :: left_out | stream | classic | undeclared | unrouted | expires | bypassed.
 %% {exchanges, Names}: only the messages that were published to one of these exchanges.
-%% ignored: it is temporary, or replicated as a whole, which its standby reports on.
+%% ignored: it is temporary, or promises nothing, or is replicated as a whole, which its standby reports on.
 -type decision() :: {exchanges, [binary()]} | {none, reason()} | ignored.
 -opaque index() :: #{copied := #{warren_agent_config:queue() => [binary()]},
                      declared := #{warren_agent_config:queue() => true},
@@ -48,17 +48,19 @@ build_index(#{region := Region, copies := Copies, queues := Declared, left_out :
 -spec decide_coverage(warren_agent_config:queue(), kind(), index()) -> decision().
 decide_coverage({Vhost, Name}, Kind, #{excluded := Excluded}) ->
     Patterns = maps:get(Vhost, Excluded, []),
+    IsAtMostOnce = is_at_most_once(Name),
     LeftOut = Patterns =:= null orelse lists:any(fun(One) -> re:run(Name, One) =/= nomatch end, Patterns),
     if
-        Kind =:= temporary -> ignored;
+        Kind =:= temporary; IsAtMostOnce -> ignored;
         LeftOut -> {none, left_out};
         Kind =:= quorum; Kind =:= stream -> ignored;
         true -> {none, Kind}
     end;
-decide_coverage({Vhost, _} = Queue, Kind,
+decide_coverage({Vhost, Name} = Queue, Kind,
                 #{copied := Copied, declared := Declared, left_out := LeftOut, expiring := Expiring}) ->
+    IsAtMostOnce = is_at_most_once(Name),
     if
-        Kind =:= temporary -> ignored;
+        Kind =:= temporary; IsAtMostOnce -> ignored;
         is_map_key(Vhost, LeftOut); is_map_key(Queue, LeftOut) -> {none, left_out};
         Kind =:= stream; Kind =:= classic -> {none, Kind};
         is_map_key(Queue, Expiring) -> {none, expires};
@@ -66,6 +68,12 @@ decide_coverage({Vhost, _} = Queue, Kind,
         is_map_key(Queue, Declared) -> {none, unrouted};
         true -> {none, undeclared}
     end.
+
+%% Whether a queue is that of an MQTT session's subscriptions with QoS 0, whose messages may be lost.
+-spec is_at_most_once(binary()) -> boolean().
+is_at_most_once(<<"mqtt-subscription-", Rest/binary>>) ->
+    binary:longest_common_suffix([Rest, <<"qos0">>]) =:= 4;
+is_at_most_once(_) -> false.
 
 %% Whether a queue belongs to warren or to a federation link, and not to an application.
 -spec is_internal_queue(binary()) -> boolean().

@@ -12,9 +12,10 @@
 
 -type broker() :: warren_agent_broker:broker().
 -type queue() :: warren_agent_config:queue().
-%% By standby. carried: queues whose messages were all examined, and would all be carried.
+%% By standby. carried: queues whose messages were all examined, and would all be carried. retained:
+%% MQTT's retained messages, which are in no queue.
 -type inventory() :: #{binary() => #{at := integer(), rows := [warren_agent_inventory_summary:row()],
-                                     carried := [queue()]}}.
+                                     carried := [queue()], retained := non_neg_integer()}}.
 %% A queue that is copied, and the exchanges whose messages are.
 -type subject() :: {queue(), [binary()]}.
 -type described() :: #{queue() => {warren_agent_coverage:kind(), Server :: term()}}.
@@ -49,8 +50,9 @@ current() -> warren_agent_cache:get({inventory, own}, #{}).
 %% Returns a summary for each standby, which names at most MaxNamed queues.
 -spec summaries(non_neg_integer()) -> #{binary() => warren_agent_inventory_summary:summary()}.
 summaries(MaxNamed) ->
-    #{Standby => warren_agent_inventory_summary:summarize(At, Rows, MaxNamed)
-      || Standby := #{at := At, rows := Rows} <- current()}.
+    #{Standby => warren_agent_inventory_summary:add_retained(
+                   Counted, warren_agent_inventory_summary:summarize(At, Rows, MaxNamed))
+      || Standby := #{at := At, rows := Rows} = Counted <- current()}.
 
 %% Returns each other region's last summary of what a failover to this one would not carry.
 -spec received_summaries() -> #{binary() => warren_agent_inventory_summary:summary()}.
@@ -93,8 +95,10 @@ take_inventory(Broker, Indexes, Now, #{queues := Cached, scans := Before} = Stat
                                     || _ := All <- Decisions, {Queue, {exchanges, Exchanges}} <- All]),
             Depths = read_depths(Broker),
             Scans = warren_agent_copies:scan_logs(Broker, Subjects, Queues, Before, Now),
+            Retained = warren_agent_retained:count(Broker, maps:get(running, warren_agent_node:status())),
             warren_agent_cache:put({inventory, own},
-                                   #{Standby => count_unprotected(All, Depths, Scans, Now)
+                                   #{Standby => (count_unprotected(All, Depths, Scans, Now))
+                                                    #{retained => Retained}
                                      || Standby := All <- Decisions}),
             State#{queues := Queues, scans := Scans};
         {error, Reason} ->

@@ -108,10 +108,14 @@ render_state(#{node := Node, name := Name, links := Links, queues := Queues, mar
             copies => [Copy#{complete := null_if(unknown, Complete)}
                        || #{complete := Complete} = Copy <- Copies],
             clocks => #{Peer => Ahead / 1000 || Peer := Ahead <- Clocks},
-            inventory => #{Standby => (warren_agent_inventory_summary:summarize(At, Rows, ?MAX_NAMED))
-                                          #{carried => [[Vhost, Queue] || {Vhost, Queue} <- Carried]}
-                           || Standby := #{at := At, rows := Rows, carried := Carried} <- Inventory},
+            inventory => #{Standby => describe_inventory(Counted) || Standby := Counted <- Inventory},
             role => describe_role(Fence), fence_failure => null_if(none, Failure)}).
+
+-spec describe_inventory(map()) -> map().
+describe_inventory(#{at := At, rows := Rows, carried := Carried} = Counted) ->
+    Summary = warren_agent_inventory_summary:summarize(At, Rows, ?MAX_NAMED),
+    (warren_agent_inventory_summary:add_retained(Counted, Summary))
+        #{carried => [[Vhost, Queue] || {Vhost, Queue} <- Carried]}.
 
 -spec null_if(atom(), Value) -> null | Value.
 null_if(Unknown, Unknown) -> null;

@@ -26,6 +26,8 @@ each_queue_has_its_reason_test_() ->
              {<<"shop">>, <<"events">>, stream, {none, stream}},
              {<<"shop">>, <<"audit">>, quorum, {none, left_out}},
              {<<"logs">>, <<"any">>, classic, {none, left_out}},
+             {<<"shop">>, <<"mqtt-subscription-meterqos0">>, classic, ignored},
+             {<<"shop">>, <<"mqtt-subscription-meterqos1">>, classic, {none, classic}},
              {<<"shop">>, <<"reply">>, temporary, ignored}]].
 
 a_copy_to_one_standby_does_not_protect_in_another_test() ->

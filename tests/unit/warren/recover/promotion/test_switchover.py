@@ -74,6 +74,7 @@ def test_the_preflight_reports_the_plan_and_changes_nothing(places: dict[str, Pl
     assert json.loads(json.dumps(procedure.to_json())) == {
         **{"from": "east", "epoch": 2, "reasons": [], "notes": [], "first": [], "unprotected": []},
         "replica": None,
+        "client_losses": [],
     }
     text = format_switchover_plan(procedure)
     assert "west becomes primary at epoch 2 instead of east" in text

@@ -1,0 +1,71 @@
+"""What the brokers keep for clients, and a promotion would not carry. Pure functions.
+
+That is MQTT's retained messages, and the place of a stream's readers where the plugin can't keep it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import cast
+
+from warren.components.shared.json_types import JsonMapping
+from warren.project.printable import escape_controls
+from warren.project.suggestions import suggest_command
+from warren.recover.detection.agent_reports import States
+from warren.recover.detection.unprotected import SHOWN, Inventory, find_inventory
+
+READERS_PAGE = "docs/replication.md#streams-whose-offsets-differ"
+
+
+def list_client_losses(
+    source: str, target: str, states: States, *, is_active_active: bool = False
+) -> list[str]:
+    """Returns what clients may lose if `target` takes the traffic of `source`. None of it blocks that."""
+    losses = describe_retained(find_inventory(source, target, states), source)
+    reports = {name: _read_replication(states.get(name)) for name in (source, target)}
+    streams = max(_read_streams(report).get("count", 0) for report in reports.values())
+    outdated = [
+        name
+        for name, report in reports.items()
+        if report.get("replicas") and "streams" not in report
+    ]
+    if streams and is_active_active:
+        losses.append(
+            f"the readers' place in {streams} streams, since each region of an active-active stack has its "
+            f"own offsets ({READERS_PAGE})"
+        )
+    elif streams and outdated:
+        losses.append(
+            f"stored offsets, filter values and producers' sequences of {streams} streams, since "
+            f"{outdated[0]} runs an earlier release. Run {suggest_command('warren up')} to its end first"
+        )
+    else:
+        for name, report in reports.items():
+            losses += _describe_mismatches(name, _read_streams(report))
+    return losses
+
+
+def describe_retained(inventory: Inventory | None, source: str) -> list[str]:
+    """Describes a region's retained messages, if it has any."""
+    if inventory is None or not inventory.retained:
+        return []
+    return [f"{inventory.retained} retained MQTT messages, which stay in {source}"]
+
+
+def _read_replication(state: JsonMapping | None) -> JsonMapping:
+    return cast("JsonMapping", (state or {}).get("replication") or {})
+
+
+def _read_streams(report: JsonMapping) -> JsonMapping:
+    return cast("JsonMapping", report.get("streams") or {})
+
+
+def _describe_mismatches(region: str, streams: JsonMapping) -> Iterator[str]:
+    named = cast("Sequence[JsonMapping]", streams.get("mismatches") or ())[:SHOWN]
+    if named:
+        places = [f"{escape_controls(one['stream'])} up to {one['offset']}" for one in named]
+        more = streams["mismatched"] - len(named)
+        yield (
+            f"the place of readers that are not past these offsets, which may differ in {region}: "
+            f"{', '.join(places)}{f', and {more} more streams' if more else ''} ({READERS_PAGE})"
+        )
