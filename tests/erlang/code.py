@@ -99,7 +99,10 @@ BACKUP = Application(
 )
 REPLICATION = Application(APPS / "warren_replication")
 WATCHDOG = Application(
-    APPS / "warren_watchdog", shared=[REPLICATION.folder / "src/warren_replication_alarms.erl"]
+    APPS / "warren_watchdog",
+    shared=[
+        REPLICATION.folder / f"src/warren_replication_{name}.erl" for name in ("alarms", "logins")
+    ],
 )
 ROLLOUT = Application(APPS / "warren_rollout")
 CLUSTER = Application(APPS / "warren_cluster")

@@ -39,6 +39,7 @@ stop(_) ->
         none -> uninstall_interceptors();
         _ -> ok
     end,
+    warren_replication_logins:uninstall(),
     warren_replication_members:stop_system().
 
 -spec install_interceptors() -> ok.
@@ -46,6 +47,8 @@ install_interceptors() ->
     ok = code:ensure_modules_loaded(?INTERCEPTORS),
     Installed = persistent_term:get(message_interceptors, []),
     rabbit_msg_interceptor:add([{Module, #{}} || Module <- ?INTERCEPTORS] -- Installed),
+    warren_replication_logins:install(),
+    warren_replication_logins:add_guard(fun warren_replication_users:is_fenced/1),
     warren_replication_methods:install().
 
 -spec uninstall_interceptors() -> ok.

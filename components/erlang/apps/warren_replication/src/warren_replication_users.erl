@@ -4,7 +4,7 @@
 %% or `warren-fenced--1` for none. So its own record has all that is needed to let it in again.
 -module(warren_replication_users).
 
--export([fence/1, list/1, put_fenced/2, to_fenced/1, to_unfenced/1]).
+-export([fence/1, list/1, put_fenced/2, to_fenced/1, to_unfenced/1, is_fenced/1]).
 
 -export_type([user/0]).
 
@@ -29,6 +29,31 @@ fence(State) ->
             _ = [update_user(Name, Wanted)
                  || Name := User <- Users, Wanted <- [convert(User, State)], Wanted =/= User],
             maps:keys(Users)
+    end.
+
+%% Says whether the fence has set a user's limit to 0, here or by the agent. An administrator's own limit of 0
+%% is no fence.
+-spec is_fenced(binary()) -> boolean().
+is_fenced(Name) ->
+    maybe
+        {ok, User} ?= rabbit_auth_backend_internal:lookup_user(Name),
+        #{?CONNECTIONS := 0} ?= internal_user:get_limits(User),
+        lists:any(fun(Tag) -> string:prefix(rabbit_data_coercion:to_binary(Tag), ?TAG) =/= nomatch end,
+                  internal_user:get_tags(User))
+            orelse has_other_limit(Name)
+    else
+        _ -> false
+    end.
+
+%% Says whether the stack declares a user that may connect to an open region.
+-spec has_other_limit(binary()) -> boolean().
+has_other_limit(Name) ->
+    maybe
+        #{<<"users">> := Users} ?= warren_replication_role:read_parameter(warren_fence),
+        #{Name := Limits} ?= rabbit_data_coercion:to_map(Users),
+        maps:get(?CONNECTIONS, rabbit_data_coercion:to_map(Limits), -1) =/= 0
+    else
+        _ -> false
     end.
 
 %% Unlike put_fenced/2, it does not bring back a user that has been deleted since it was read.

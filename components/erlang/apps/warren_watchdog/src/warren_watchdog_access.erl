@@ -1,11 +1,11 @@
 %% Keeps applications out of a closed broker, whatever their protocol and whoever checks their login.
 %%
 %% Each publish is compared with the clock, as a message interceptor. While the broker is closed this module
-%% is also the only authentication backend, and connections are closed; that alone stops the stream protocol,
-%% which has no interceptors. The management API keeps the configured backends.
+%% is also the only authentication backend that lets anybody in, and connections are closed; that alone stops
+%% the stream protocol, which has no interceptors. The management API keeps the configured backends.
 -module(warren_watchdog_access).
 
--export([install/0, admit/3, close_connections/1, is_exempt/2]).
+-export([install/0, admit/3, close_connections/1, is_refused/1, is_exempt/2]).
 %% Callbacks of rabbit_msg_interceptor and rabbit_authn_backend.
 -export([intercept/4, user_login_authentication/2]).
 
@@ -20,18 +20,19 @@
 %% Closes the broker. RabbitMQ may be started again in the same Erlang VM, with what an earlier run has left.
 -spec install() -> ok.
 install() ->
-    _ = persistent_term:get({?MODULE, backends}, none) =/= none orelse remember_backends(),
+    warren_replication_logins:install(),
+    _ = persistent_term:get({?MODULE, deadline}, none) =/= none orelse set_up(),
     admit(false, none, []),
+    warren_replication_logins:add_guard(fun ?MODULE:is_refused/1),
     ok = rabbit_msg_interceptor:remove([{?MODULE, #{}}]),
     ok = rabbit_msg_interceptor:add([{?MODULE, #{}}]).
 
--spec remember_backends() -> ok.
-remember_backends() ->
-    {ok, Backends} = application:get_env(rabbit, auth_backends),
-    Management = application:get_env(rabbitmq_web_dispatch, auth_backends, Backends),
+-spec set_up() -> ok.
+set_up() ->
+    Management =
+        application:get_env(rabbitmq_web_dispatch, auth_backends, warren_replication_logins:list_backends()),
     ok = application:set_env(rabbitmq_web_dispatch, auth_backends, Management, [{persistent, true}]),
-    persistent_term:put({?MODULE, deadline}, atomics:new(1, [])),
-    persistent_term:put({?MODULE, backends}, Backends).
+    persistent_term:put({?MODULE, deadline}, atomics:new(1, [])).
 
 %% Lets applications publish until a deadline, and log in if the broker is open now.
 -spec admit(boolean(), warren_watchdog_state:deadline(), [binary()]) -> ok.
@@ -40,20 +41,24 @@ admit(Open, Until, Exempt) ->
     persistent_term:put({?MODULE, exempt}, Exempt),
     atomics:put(persistent_term:get({?MODULE, deadline}), 1,
                 case Until of none -> ?NEVER; infinity -> ?FOREVER; _ -> Until end),
-    Backends = if Open -> persistent_term:get({?MODULE, backends});
-                  true -> [{?MODULE, rabbit_auth_backend_internal}]
-               end,
+    Backends = [warren_replication_logins | if Open -> warren_replication_logins:list_backends();
+                                               true -> [{?MODULE, rabbit_auth_backend_internal}]
+                                            end],
     _ = application:get_env(rabbit, auth_backends) =:= {ok, Backends}
         orelse application:set_env(rabbit, auth_backends, Backends),
     ok.
 
 -spec intercept(Message, #{username := binary(), _ => _}, incoming | outgoing, map()) -> Message.
 intercept(Message, #{username := User}, incoming, _) ->
-    _ = erlang:monotonic_time(millisecond) < atomics:get(persistent_term:get({?MODULE, deadline}), 1)
-        orelse is_exempt(User)
-        orelse rabbit_misc:protocol_error(connection_forced, ?REASON, []),
+    _ = is_refused(User) andalso rabbit_misc:protocol_error(connection_forced, ?REASON, []),
     Message;
 intercept(Message, _, outgoing, _) -> Message.
+
+%% Says whether the broker is closed to a user now.
+-spec is_refused(term()) -> boolean().
+is_refused(User) ->
+    erlang:monotonic_time(millisecond) >= atomics:get(persistent_term:get({?MODULE, deadline}), 1)
+        andalso not is_exempt(User).
 
 -spec user_login_authentication(binary(), [term()]) -> tuple().
 user_login_authentication(User, Properties) ->
