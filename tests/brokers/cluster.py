@@ -8,6 +8,7 @@ import http.client
 import json
 import secrets
 import shutil
+import socket
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -41,6 +42,8 @@ def make_bodies(prefix: str, count: int, size=0) -> list[bytes]:
 
 class Cluster:
     """`plain` brokers have no plugin of ours. The administrator is `guest`."""
+
+    stream_login = ("/", "guest", "guest")
 
     def __init__(self, name: str, directory: Path, size=1, *, plain=False, release=None) -> None:
         self.name, self.directory = name, directory / name
@@ -120,6 +123,9 @@ class Cluster:
 
     def connect(self, vhost="/") -> pika.BlockingConnection:
         return pika.BlockingConnection(self.broker.describe_client(vhost))
+
+    def connect_to_streams(self) -> socket.socket:
+        return socket.create_connection((HOST, self.broker.ports["stream"]), SECONDS)
 
     @contextlib.contextmanager
     def channel(self, vhost="/"):

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import contextlib
+import re
 
 import pytest
 
 from tests.brokers.cluster import Cluster
 from tests.brokers.regions import run_regions
 from tests.erlang.toolchain import unavailable_reason
+from tests.support.stream_client import Stream
 
 _DELETE_QUEUES = """
 [catch rabbit_amqqueue:delete(Queue, false, false, <<"test">>) || Queue <- rabbit_amqqueue:list(<<"/">>)], ok
@@ -37,6 +39,12 @@ def pair(shared_pair):
     shared_pair.heal()
     for region in (shared_pair.primary, shared_pair.standby):
         region.evaluate(_DELETE_QUEUES)
+
+
+@pytest.fixture
+def log(request) -> Stream:
+    """A stream with the test's name, so that what is on its way when a test ends reaches no other."""
+    return Stream(re.sub(r"\W", "_", request.node.name)[-50:])
 
 
 @pytest.fixture(scope="session")

@@ -31,8 +31,11 @@ CONVERTING = "converting"
 """A vhost of this name has `convert_classic_queues`."""
 
 _DIRECT = """
-warren_bed:direct(#{binary_to_atom(Key) => case Value of null -> none; _ -> Value end
-                    || Key := Value <- Directive})
+Convert = fun(_, null) -> none;
+             (<<"opening">>, [From, Closed]) -> #{from => From, closed => Closed};
+             (_, Value) -> Value
+          end,
+warren_bed:direct(#{binary_to_atom(Key) => Convert(Key, Value) || Key := Value <- Directive})
 """
 
 # As in warren_agent_broker_store:write_memory/3.
@@ -40,6 +43,14 @@ _REMEMBER = """
 #{<<"epoch">> := Epoch, <<"open">> := Open} = Directive,
 Memory = #{role => {Epoch, none}, opened => case Open of true -> Epoch; false -> none end},
 application:set_env(rabbit, warren_memory, {whereis(rabbit_sup), Memory}),
+"""
+
+_ORDER_WATCHDOG = """
+warren_watchdog:order({direct, #{open => Open, needs_lease => false, exempt => [<<"guest">>]}})
+"""
+
+_CLOSE_CONNECTIONS = """
+rabbit_connection_tracking:close_connections(rabbit_connection_tracking:list_of_user(User), "closed", 0)
 """
 
 _FORGET_SYNCHRONIZER = """
@@ -75,7 +86,13 @@ class Region(Cluster):
         for broker in self.brokers:
             if broker.is_running and changes:
                 broker.evaluate(_REMEMBER + _DIRECT, Directive=self.directive)
+                if broker.has_watchdog:
+                    broker.evaluate(_ORDER_WATCHDOG, Open=self.directive["open"])
         return wait_until(lambda: self.evaluate(_DIRECT, Directive=self.directive))
+
+    def close_connections(self, user: str) -> None:
+        """Does as `warren_agent_connection_closer`."""
+        self.evaluate(_CLOSE_CONNECTIONS, User=user)
 
     def wait_for_voters(self) -> None:
         """Waits until all brokers vote in the store."""
@@ -96,6 +113,18 @@ class Region(Cluster):
                 replica.get("acknowledged_until", 0) > since and not replica["unreadable"]
             ),
         )
+
+    def wait_for_streams(self, source: Cluster) -> None:
+        """Waits until its streams have all that the other region has, whose queues have to be empty."""
+        self.catch_up(source)
+        self.wait_for_replica(source, lambda replica: replica["messages"] == 0)
+
+    def prepare_streams(self, source: Cluster, *, is_closed: bool) -> None:
+        """Does as `warren_agent_streams`. A plugin of 0.9.0 or earlier reports no streams."""
+        self.direct(opening=[source.name, is_closed])
+        done = {"prepared": self.directive["epoch"]}
+        wait_until(lambda: done.items() <= self.direct().get("streams", done).items(), self.direct)
+        del self.directive["opening"]
 
     def wait_for_confirms(self, state: str, **record: str) -> dict[str, Any]:
         """Waits for a state of the synchronous queues, and for fields of their sync record."""
@@ -222,6 +251,7 @@ class Regions:
             return not isinstance(until, int) or until >= closed
 
         to.wait_for_replica(old, has_followed)
+        to.prepare_streams(old, is_closed=planned)
         to.direct(open=True)
         if planned:
             to.catch_up(old)
@@ -263,6 +293,12 @@ class Regions:
         wait_until(is_released, closed.direct)
 
 
+def _admit_administrator(region: Region) -> None:
+    for broker in region.brokers:
+        if broker.has_watchdog:
+            broker.evaluate(_ORDER_WATCHDOG, Open=False)
+
+
 @contextlib.contextmanager
 def run_regions(
     directory: Path, release: str | None = RELEASE, prepare=lambda _: None, **sizes: int
@@ -287,6 +323,7 @@ def run_regions(
             prepare,
             Region.start,
             Region.wait_until_started,
+            _admit_administrator,
             regions.configure,
             regions.tell_role,
         ):

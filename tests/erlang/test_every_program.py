@@ -118,6 +118,8 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("sync_config", "synchronizer")),
     *(f"warren_replication_{name}" for name in ("commands", "declared", "owners", "raft")),
     *(f"warren_replication_{name}" for name in ("dead_end", "express", "refusal")),
+    *(f"warren_replication_{name}" for name in ("logins", "mirror", "mismatches", "offsets")),
+    *(f"warren_replication_{name}" for name in ("opening", "writer")),
     *(
         f"warren_replication_{name}"
         for name in ("expiry", "order", "parameters", "parking", "role", "upgrade")
@@ -179,6 +181,7 @@ def test_every_module_has_tests(program: Application) -> None:
         "warren_copies",
         *(f"warren_copies_{name}" for name in ("backup", "promotion", "scans")),
         *(f"warren_maintenance_{name}" for name in ("members", "region", "template", "volumes")),
+        "warren_replication_chunks",
         "warren_replication_clock",
         "warren_rollout_api",  # needs Kubernetes: `tests/pulumi/test_missing_broker.py`
         "warren_topology_log",

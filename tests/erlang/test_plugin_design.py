@@ -16,7 +16,7 @@ SOURCES = {
 OWNERS = {
     r"rabbit_fifo\w*": {"fifo", "commands"},
     r"ra_(?!system)\w+": {"raft"},
-    r"osiris\w*": {"osiris"},
+    r"osiris\w*": {"osiris", "writer"},
     r"khepri\w*|rabbit_khepri|rabbit_db_\w+": {"metadata", "dead_end"},
     r"rabbit_quorum_queue": {"confirms"},
     r"rabbit_reader|rabbit_direct|rabbit_connection_tracking": {"alarms", "parking"},

@@ -41,7 +41,7 @@ class Roles(Estate):
         self.drilled = False
         self.lab = Lab(directory / ".lab")
 
-    def up(self, primary: str, epoch: int, **dr: Any) -> dict[str, Any]:
+    def write_stack_file(self, primary: str, epoch: int, **dr: Any) -> None:
         config = config_without_monitoring()
         config["warren:broker"]["replicas"] = 1
         skip_deregistration(config)
@@ -58,6 +58,9 @@ class Roles(Estate):
             add_drill_topology(config["warren:topology"])
         self.adapt(config)
         (self.directory / "Pulumi.roles.yaml").write_text(yaml.safe_dump({"config": config}))
+
+    def up(self, primary: str, epoch: int, **dr: Any) -> dict[str, Any]:
+        self.write_stack_file(primary, epoch, **dr)
         done = warren("up", *ARGUMENTS, "--json", cwd=self.directory)
         assert done.returncode == 0, done.stderr[-4000:]
         self.read_outputs()

@@ -11,13 +11,13 @@ from pathlib import Path
 from warren.components.shared.stack_outputs import StackOutputs, parse_stack_outputs
 
 
-def warren(code: Path, project: Path, *arguments: str) -> str:
+def warren(code: Path, project: Path, *arguments: str, stack="dev") -> str:
     """What a release's own command prints, on a project that has its code."""
     for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml"):
         (project / name).unlink(missing_ok=True)
         (project / name).symlink_to(code / name)
     done = subprocess.run(
-        [sys.executable, "-m", "warren", *arguments, "--stack", "dev", "--engine", "embedded"],
+        [sys.executable, "-m", "warren", *arguments, "--stack", stack, "--engine", "embedded"],
         cwd=project,
         env={**os.environ, "PYTHONPATH": str(code)},
         capture_output=True,

@@ -10,9 +10,10 @@ import pika
 
 from tests.lab.conftest import warren
 from tests.lab.fenced import ARGUMENTS, Roles
-from tests.lab.kube import run_in_broker
+from tests.lab.kube import region_cluster, run_in_broker
 from tests.lab.messaging import VHOST
 from tests.lab.waiting import poll_until
+from warren.clients.objects import make_reference
 from warren.clients.stack.region import LiveRegion, api_path, list_queues
 from warren.components.shared.client_settings import build_client_document
 
@@ -132,6 +133,20 @@ class Replicated(Roles):
         change = (command, "--to", to)
         poll_until(lambda: not self.in_the_way(*change), lambda: self.in_the_way(*change))
         return json.loads(self.run(*change, "--yes", "--json"))
+
+
+def create_volumes(stack):
+    for region in stack.outputs.regions:
+        claim = {
+            "apiVersion": "v1",
+            "kind": "PersistentVolumeClaim",
+            "metadata": {"name": BACKUPS, "namespace": stack.outputs.namespace},
+            "spec": {
+                "accessModes": ["ReadWriteOnce"],
+                "resources": {"requests": {"storage": "1Gi"}},
+            },
+        }
+        region_cluster(stack, region).apply(make_reference(claim), claim)
 
 
 def consume_all(channel, queue: str) -> list[tuple[Any, Any, bytes]]:

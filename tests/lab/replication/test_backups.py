@@ -9,12 +9,11 @@ from datetime import UTC, datetime
 import pytest
 from paho.mqtt import publish as mqtt
 
-from tests.lab.kube import delete_pod, region_cluster
+from tests.lab.kube import delete_pod
 from tests.lab.messaging import VHOST
-from tests.lab.replication.estate import BACKUPS, QUORUM, USER, consume_all
+from tests.lab.replication.estate import QUORUM, USER, consume_all, create_volumes
 from tests.lab.replication.messages import PROPERTIES, make_bodies, publish, read_bodies
 from tests.lab.waiting import poll_until
-from warren.clients.objects import make_reference
 from warren.clients.rabbitmq import ManagementError
 from warren.clients.stack.region import api_path
 
@@ -23,20 +22,6 @@ pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 LIMITED = {**QUORUM, "x-max-length": 200}
 LARGE = [bytes([number]) * 1_000_000 for number in range(10)]
 """More than a page."""
-
-
-def create_volumes(stack):
-    for region in stack.outputs.regions:
-        claim = {
-            "apiVersion": "v1",
-            "kind": "PersistentVolumeClaim",
-            "metadata": {"name": BACKUPS, "namespace": stack.outputs.namespace},
-            "spec": {
-                "accessModes": ["ReadWriteOnce"],
-                "resources": {"requests": {"storage": "1Gi"}},
-            },
-        }
-        region_cluster(stack, region).apply(make_reference(claim), claim)
 
 
 def publish_by_mqtt(stack, topic, body):

@@ -27,7 +27,12 @@ def build_client_command(client):
                 pytest.skip("skipped: needs Debian's amqp-tools")
             return ["sh", _HERE / "hello.sh"]
         case "node-amqp":
-            return ["env", f"NODE_PATH={_install_node_amqp()}", "node", _HERE / "hello.js"]
+            return [
+                "env",
+                f"NODE_PATH={install_node_package('amqp', '0.2.7')}",
+                "node",
+                _HERE / "hello.js",
+            ]
         case _:
             return [tool_environment("clients") / "bin/python", _HERE / "hello.py", client]
 
@@ -44,11 +49,20 @@ def run_tutorial(client, uri, ca_file, queue, hosts_file=None):
     return done.stdout.strip()
 
 
-def _install_node_amqp():
+def install_node_package(name, version):
+    """Returns a folder for NODE_PATH."""
     if not shutil.which("npm"):
         pytest.skip("skipped: needs npm on PATH")
-    home = Path(sys.prefix) / "node-amqp"
-    if not (home / "node_modules/amqp").exists():
-        command = ["npm", "install", "--silent", "--ignore-scripts", "--prefix", home, "amqp@0.2.7"]
+    home = Path(sys.prefix) / f"node-{name}"
+    if not (home / "node_modules" / name).exists():
+        command = [
+            "npm",
+            "install",
+            "--silent",
+            "--ignore-scripts",
+            "--prefix",
+            home,
+            f"{name}@{version}",
+        ]
         subprocess.run(command, check=True, timeout=INSTALL_SECONDS)
     return home / "node_modules"

@@ -55,18 +55,22 @@ promotions() ->
 journal() -> warren_agent_cache:get(journal, none).
 
 %% Keeps a region that is about to open closed, if it has to restore its replicas first, or lacks the old
-%% primary's last definitions, or what the stack declares.
+%% primary's last definitions, the offsets of its streams, or what the stack declares.
 -spec hold_for_restore(broker(), warren_agent_role:verdict(), warren_agent_role:memory()) ->
           warren_agent_broker:answer(warren_agent_role:verdict()).
-hold_for_restore(Broker, #{open := true, role := {Epoch, _} = Role} = Verdict, #{opened := none}) ->
+hold_for_restore(Broker, #{open := true, role := {Epoch, _} = Role} = Verdict,
+                 #{opened := none, boot := Boot}) ->
     Now = os:system_time(millisecond),
     Hold = fun(Why) -> {ok, Verdict#{open := false, why := Why}} end,
     maybe
         {ok, IsRestoring} ?= is_held_for_restore(Broker, Epoch),
         {ok, AwaitsJob} ?= awaits_topology_job(Broker, Role),
         IsFollowing = not IsRestoring andalso warren_agent_replication:awaits_definitions(Epoch, Now),
+        IsPreparing = is_map_key(replication, warren_agent_config:current())
+            andalso warren_agent_streams:awaits_streams(Role, {journal(), Boot}, Now),
         if IsRestoring -> Hold(<<"it restores old messages before it opens">>);
            IsFollowing -> Hold(<<"it takes the old primary's last definitions">>);
+           IsPreparing -> Hold(<<"it prepares the offsets of its streams">>);
            AwaitsJob -> Hold(<<"it lacks changes of the stack, and waits for `up` to apply them">>);
            true -> {ok, Verdict}
         end

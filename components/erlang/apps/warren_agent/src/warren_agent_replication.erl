@@ -9,7 +9,7 @@
 
 %% As warren_replication_status has it, with all times by this agent's clock. failure: why there is none.
 -type report() :: #{replicas := #{binary() => map()}, unreleased => map(), failure => binary(),
-                    synchronous => off | map()}.
+                    synchronous => off | map(), streams => map()}.
 
 %% Milliseconds for which a report counts when no new one can be had, as during an election.
 -define(STALE, 3000).
@@ -50,9 +50,10 @@ tick(Last, #{broker := Broker, clock := Clock}) ->
     case {warren_agent_node:is_active(), warren_agent_config:current()} of
         {true, #{replication := #{}} = Config} ->
             #{replicas := Replicas} = last_report(),
-            Directive = warren_agent_handover:build_directive(
-                          warren_agent_fence:status(), warren_agent_promotion:journal(),
-                          warren_agent_handover:select_replicas(Config, Replicas)),
+            {Status, Journal} = {warren_agent_fence:status(), warren_agent_promotion:journal()},
+            Used = warren_agent_handover:select_replicas(Config, Replicas),
+            Directive = warren_agent_streams:add_opening(
+                          warren_agent_handover:build_directive(Status, Journal, Used), Status, Journal),
             Whole = case warren_agent_voter:last_sync_report() of
                         none -> Directive;
                         Record -> Directive#{sync_record => maps:with([latest, recorded], Record)}
@@ -68,8 +69,9 @@ keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased}
     Shifted = #{replicas => #{Source => shift_times(Replica, Now - There) || Source := Replica <- Replicas},
                 unreleased => shift_times(Unreleased, Now - There)},
     warren_agent_cache:put({replication, report},
-                           add_sync_report(maps:merge(maps:with([synchronous], Report), Shifted),
+                           add_sync_report(maps:merge(maps:with([synchronous, streams], Report), Shifted),
                                            warren_agent_voter:last_sync_report())),
+    warren_agent_streams:record_report(last_report(), Now),
     case warren_agent_cache:get({replication, hold}, none) of
         {_, Since} when abs(Now - Since) < ?HOLD -> warren_agent_worker:wake(warren_agent_fence);
         _ -> ok

@@ -152,7 +152,8 @@ opens(IsOutdated, Declared) ->
     warren_agent_cache:put({replication, report}, #{replicas => #{?E => #{outdated => IsOutdated}}}),
     put({parameter, warren_fence}, [{<<"epoch">>, Declared}, {<<"primary">>, ?W}, {<<"users">>, []}]),
     Verdict = #{open => true, role => {2, ?W}, why => <<>>},
-    {ok, #{open := Open}} = warren_agent_promotion:hold_for_restore(broker(none), Verdict, #{opened => none}),
+    {ok, #{open := Open}} =
+        warren_agent_promotion:hold_for_restore(broker(none), Verdict, #{opened => none, boot => <<"b">>}),
     Open.
 
 an_outdated_region_that_the_stack_file_promotes_waits_for_its_topology_job_test() ->

@@ -5,7 +5,8 @@
 %% region still holds then is nowhere else, and that region hands it over.
 -module(warren_replication_claims).
 
--export([read/0, read_version/0, record_change/0, record_drained/2, skip_claimed/2, can_forward/2]).
+-export([read/0, read_version/0, record_change/0, record_drained/2, skip_claimed/2, can_forward/2,
+         is_lost/1]).
 
 -type config() :: warren_replication_config:config().
 

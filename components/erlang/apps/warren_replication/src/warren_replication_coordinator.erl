@@ -49,7 +49,8 @@ list_workers(#{peers := Peers} = Config, true) ->
         ++ [{{Kind, none}, {Module, run, [Config]}}
             || {Kind, Module} <- [{release, warren_replication_release}, {alarms, warren_replication_alarms},
                                   {compaction, warren_replication_compaction},
-                                  {expiry, warren_replication_expiry},
+                                  {expiry, warren_replication_expiry}, {opening, warren_replication_opening},
+                                  {mismatches, warren_replication_mismatches},
                                   {links, warren_replication_primary_links}]]
         ++ [{{Kind, Peer}, {Module, run, [Peer, Config]}}
             || Peer := _ <- Peers,

@@ -15,11 +15,11 @@
 -define(UNDECODABLE, 30_000).
 %% Milliseconds between two looks at a queue without room.
 -define(FULL, 100).
-%% Milliseconds between two looks at a stream whose definition is yet to change.
+%% Milliseconds between two looks at a stream whose definition is yet to change, or that waits its turn.
 -define(OUTDATED, 200).
 
 %% It exits with {blocked, Reason} if waiting will not help. {blocked, Reason, Index, Milliseconds} and
-%% {retry, Reason, Milliseconds} also say where and when to go on.
+%% {retry, Reason, Milliseconds} also say where and when to go on. {wait, Milliseconds} is no failure.
 -spec run_step(key(), map(), [warren_replication_batches:batch()], warren_replication_config:config()) -> ok.
 run_step({Source, _} = Key, #{ended := Epoch} = Stream, _, Config) ->
     #{open := Open, epoch := Present, promoting := Sources} = warren_replication_status:read_directive(),
@@ -32,6 +32,15 @@ run_step({Source, Id} = Key, #{count := 0, lost_after := Same} = Stream, _, _) -
     write({returned, Key});
 run_step(Key, #{count := 0}, _, _) -> take(Key, all, 0);
 run_step(_, _, [], _) -> ok;
+run_step({_, <<"stream-", _/binary>>} = Key, Stream, Batches, Config) ->
+    Encoded = warren_replication_store:read_messages(Batches),
+    case warren_replication_messages:decode(Encoded) of
+        {Messages, []} ->
+            Notes = lists:map(fun warren_replication_payload:decode_notes/1, Encoded),
+            append_to_stream(Key, Stream, lists:zip(Messages, Notes), Config);
+        {_, Failed} when not is_map_key(aside, Stream) -> quarantine_undecodable(Key, Failed);
+        _ -> exit({blocked, undecodable, find_next(Key, Encoded), ?UNDECODABLE})
+    end;
 run_step(Key, #{aside := Reason} = Queue, Batches, Config) ->
     Encoded = warren_replication_store:read_messages(Batches),
     {Messages, _} = warren_replication_messages:decode(Encoded),
@@ -47,7 +56,6 @@ run_step(Key, #{aside := Reason} = Queue, Batches, Config) ->
     ok;
 run_step(Key, Queue, Batches, Config) ->
     Record = ensure_queue(Key, Queue, Config),
-    is_ahead_of_definition(Key, Queue, Record) andalso exit({retry, outdated, ?OUTDATED}),
     case maps:to_list(maps:remove(undecodable, maps:get(marks, Queue, #{}))) of
         [{Reason, Indexes} | _] ->
             Owner = warren_replication_dead_letters:identify_owner(Queue),
@@ -55,17 +63,48 @@ run_step(Key, Queue, Batches, Config) ->
         [] ->
             case warren_replication_messages:decode(warren_replication_store:read_messages(Batches)) of
                 {Messages, []} -> record_restored(Key, Queue, deliver(Key, Queue, Record, Messages));
-                {_, Failed} ->
-                    Indexes = warren_replication_ranges:from_list(Failed),
-                    write({set_aside, Key, {#{aside => undecodable}, Indexes}})
+                {_, Failed} -> quarantine_undecodable(Key, Failed)
             end
+    end.
+
+-spec quarantine_undecodable(key(), [index()]) -> ok.
+quarantine_undecodable(Key, Indexes) ->
+    write({set_aside, Key, {#{aside => undecodable}, warren_replication_ranges:from_list(Indexes)}}).
+
+%% They count as no restored messages, and are no other region's to drop. Only the primary's gaps matter, and
+%% another region's must not declare a stream again that the primary has deleted.
+-spec append_to_stream(key(), map(), [{message(), warren_replication_payload:notes()}],
+                       warren_replication_config:config()) ->
+          ok.
+append_to_stream(_, _, [], _) -> ok;
+append_to_stream(Key, #{name := Name} = Stream, Messages, Config) ->
+    Mode = warren_replication_mirror:choose_mode(Key),
+    Count = case lists:member(Mode, [follow, take_over])
+                orelse lists:any(fun({{_, _, Content}, _}) -> Content =/= [] end, Messages) of
+                true ->
+                    Record = ensure_queue(Key, Stream, Config),
+                    is_ahead_of_definition(Key, Stream, Record) andalso exit({retry, outdated, ?OUTDATED}),
+                    warren_replication_mirror:append({find_writer(Record), Name}, Mode, Messages);
+                false -> length(Messages)
+            end,
+    Count > 0 orelse exit({wait, ?OUTDATED}),
+    Done = list_indexes([Message || {Message, _} <- lists:sublist(Messages, Count)]),
+    case Stream of
+        #{aside := _} -> write({drop, Key, warren_replication_ranges:from_list(Done)});
+        _ -> write({take, Key, lists:last(Done), 0})
+    end.
+
+-spec find_writer(tuple()) -> pid().
+find_writer(Record) ->
+    case amqqueue:get_pid(Record) of
+        Writer when is_pid(Writer) -> Writer;
+        _ -> exit(no_leader)
     end.
 
 %% The messages of a stream that was declared again may come before its definition. With them, this region's
 %% stream would keep the old arguments for good, or would lose the messages to the old stream's deletion.
 -spec is_ahead_of_definition(key(), map(), tuple()) -> boolean().
-is_ahead_of_definition({Source, <<"stream-", _/binary>>}, #{taken := 0, detached := false} = Stream,
-                       Record) ->
+is_ahead_of_definition({Source, _}, #{taken := 0, detached := false} = Stream, Record) ->
     #{vhost := Vhost, name := Name, arguments := Arguments} = Stream,
     warren_replication_follower:will_replace(Source, [<<"queues">>, Vhost, Name],
                                              [Arguments, amqqueue:get_arguments(Record)])
@@ -106,9 +145,6 @@ ensure_queue({_, Id}, #{vhost := Vhost, name := Name} = Queue, Config) ->
 
 %% Returns the indexes of the first messages, which the queue has confirmed or had no room for.
 -spec deliver(key(), map(), tuple(), [message()]) -> [index()].
-deliver({_, <<"stream-", _/binary>>}, _, Record, Messages) ->
-    warren_replication_streams:append(amqqueue:get_pid(Record), Messages),
-    list_indexes(Messages);
 deliver(Key, #{count := Count, clock_offset := Offset} = Queue, Record, Messages) ->
     case warren_replication_limits:fit_messages(Record, Messages, max(0, Count - length(Messages))) of
         {drop, Dropped} ->
@@ -133,10 +169,8 @@ read_queue_ttl(#{name := Name}, Record) ->
         false -> rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record)
     end.
 
-%% Those of streams count as no restored messages, and are no other region's to drop.
 -spec record_restored(key(), map(), [index()]) -> ok.
 record_restored(_, _, []) -> ok;
-record_restored({_, <<"stream-", _/binary>>} = Key, _, Indexes) -> write({take, Key, lists:last(Indexes), 0});
 record_restored(Key, Queue, Indexes) ->
     take(Key, lists:last(Indexes), length(Indexes)),
     case Queue of

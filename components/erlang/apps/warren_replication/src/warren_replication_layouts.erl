@@ -21,6 +21,11 @@ list_records() ->
      %% warren_replication_publishers
      {rabbit_queue_type, rabbit_queue_type, [ctxs]},
      {rabbit_queue_type, ctx, [module, state]},
+     %% warren_replication_writer
+     {gen_batch_server, state, #{state => 5}},
+     {osiris_writer, osiris_writer, #{log => 3, tracking => 4}},
+     {osiris_log, osiris_log, #{mode => 3}},
+     {osiris_log, write, #{segment_size => 3}},
      %% warren_replication_dead_end
      {amqqueue, queue_target, [name, target]},
      %% warren_replication_alarms and warren_watchdog_access
@@ -33,6 +38,7 @@ list_records() ->
      {rabbit_binding, binding, [source, key, destination, args]},
      {rabbit_binding, amqp_error, [name, explanation, method]},
      {rabbit_binding, user, #{username => 2}},
+     {rabbit_binding, auth_user, [username, tags, impl]},
      %% The client's. AMQP 0-9-1 itself fixes the fields of its methods and properties.
      {amqp_connection, amqp_msg, [props, payload]},
      {amqp_connection, amqp_params_network, #{virtual_host => 4}},

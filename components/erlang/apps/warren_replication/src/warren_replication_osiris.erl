@@ -1,20 +1,14 @@
 %% Reads and writes the log of a stream, at its writer.
 -module(warren_replication_osiris).
 
--export([find_writer/2, read_bounds/1, is_committed/1, read/3, find_chunk/2, write/3]).
+-export([find_writer/2, read_bounds/1, is_committed/1, read/3, read_chunks/3, find_chunk/2, list_segments/1,
+         build_filter/1, write/3]).
 %% Called at the writer.
 -export([find_chunk_end/2]).
 
--export_type([entry/0]).
-
-%% compressed: a sub-batch in a compression that Erlang lacks, or one that is too large.
--type entry() :: {Offset :: non_neg_integer(), binary() | compressed}.
-%% Its first offset, and its time.
--type chunk() :: none | {non_neg_integer(), integer()}.
-
--define(GZIP, 1).
-%% Bytes to which a sub-batch may unpack.
--define(LARGEST_BATCH, 16_777_216).
+%% A chunk's first offset, and its time.
+-type stamp() :: none | {non_neg_integer(), integer()}.
+-type chunk() :: warren_replication_chunks:chunk().
 
 -spec find_writer(binary(), binary()) -> pid().
 find_writer(Vhost, Name) ->
@@ -39,7 +33,7 @@ read_bounds(Writer) ->
 -spec find_chunk_end(pid(), non_neg_integer()) -> non_neg_integer().
 find_chunk_end(Writer, Chunk) ->
     {ok, #{chunk_id := Chunk, num_records := Count}, Log} =
-        osiris_log:read_header(open_log(Writer, Chunk, all)),
+        osiris_log:read_header(open_log(Writer, Chunk)),
     ok = osiris_log:close(Log),
     Chunk + Count.
 
@@ -52,41 +46,51 @@ is_committed(Writer) ->
 %% Returns the entries from one offset to before another, until a budget of bytes is spent, the offset at
 %% which to go on, and the last chunk. Not every offset has an entry. It runs on the writer's node.
 -spec read(pid(), {non_neg_integer(), non_neg_integer()}, integer()) ->
-          {[entry()], non_neg_integer(), chunk()}.
-read(_, {From, Until}, _) when From >= Until -> {[], From, none};
-read(Writer, {From, Until}, Budget) -> read_chunks(open_log(Writer, From), {From, Until}, Budget, {[], none}).
+          {[warren_replication_chunks:entry()], non_neg_integer(), stamp()}.
+read(Writer, Range, Budget) ->
+    {Chunks, Next, Stamp} = read_chunks(Writer, Range, Budget),
+    {lists:append([Entries || #{entries := Entries} <- Chunks]), Next, Stamp}.
+
+%% Returns the same entries in their chunks, and the chunks that have only tracking data.
+-spec read_chunks(pid(), {non_neg_integer(), non_neg_integer()}, integer()) ->
+          {[chunk()], non_neg_integer(), stamp()}.
+read_chunks(_, {From, Until}, _) when From >= Until -> {[], From, none};
+read_chunks(Writer, {From, Until}, Budget) -> read_chunks(open_log(Writer, From), {From, Until}, Budget, []).
 
 -spec open_log(pid(), term()) -> term().
-open_log(Writer, Start) -> open_log(Writer, Start, user_data).
-
--spec open_log(pid(), term(), user_data | all) -> term().
-open_log(Writer, Start, Chunks) ->
+open_log(Writer, Start) ->
     {ok, Log} = osiris:init_reader(Writer, Start, {{?MODULE, self()}, []},
-                                   #{transport => tcp, chunk_selector => Chunks}),
+                                   #{transport => tcp, chunk_selector => all}),
     Log.
 
--spec read_chunks(term(), {non_neg_integer(), non_neg_integer()}, integer(), {[[entry()]], chunk()}) ->
-          {[entry()], non_neg_integer(), chunk()}.
-read_chunks(Log, {From, Until}, Budget, {Chunks, _} = Read) ->
-    case From < Until andalso Budget > 0 andalso osiris_log:read_chunk_parsed(Log, with_header) of
-        {ok, #{chunk_id := First}, _, Next} when First >= Until -> close(Next, Read, Until);
-        {ok, #{chunk_id := First, timestamp := Time}, Records, Next} ->
-            Entries = [Entry || Record <- Records, {Offset, _} = Entry <- unpack(Record), Offset >= From,
-                                Offset < Until],
-            Bytes = lists:sum([byte_size(Data) || {_, Data} <- Entries, is_binary(Data)]),
-            read_chunks(Next, {max(From, min(Until, osiris_log:next_offset(Next))), Until}, Budget - Bytes,
-                        {[Entries | Chunks], {First, Time}});
+-spec read_chunks(term(), {non_neg_integer(), non_neg_integer()}, integer(), [chunk()]) ->
+          {[chunk()], non_neg_integer(), stamp()}.
+read_chunks(Log, {From, Until}, Budget, Read) ->
+    case From < Until andalso Budget > 0 andalso osiris_log:read_chunk(Log) of
+        {ok, Binary, Next} ->
+            case warren_replication_chunks:decode(Binary) of
+                #{first := First} when First >= Until -> close(Next, Read, Until);
+                %% It tells of the next chunk.
+                #{type := snapshot, next := After} = Chunk ->
+                    read_chunks(Next, {max(From, After), Until}, Budget, [Chunk | Read]);
+                #{entries := All, next := After} = Chunk ->
+                    Entries = [Entry || {Offset, _} = Entry <- All, Offset >= From, Offset < Until],
+                    Bytes = lists:sum([byte_size(Data) || {_, Data} <- Entries, is_binary(Data)]),
+                    read_chunks(Next, {max(From, min(Until, After)), Until},
+                                Budget - max(Bytes, byte_size(Binary)), [Chunk#{entries := Entries} | Read])
+            end;
         {end_of_stream, Last} -> close(Last, Read, max(From, min(Until, osiris_log:next_offset(Last))));
         false -> close(Log, Read, From)
     end.
 
--spec close(term(), {[[entry()]], chunk()}, non_neg_integer()) -> {[entry()], non_neg_integer(), chunk()}.
-close(Log, {Chunks, Last}, Next) ->
+-spec close(term(), [chunk()], non_neg_integer()) -> {[chunk()], non_neg_integer(), stamp()}.
+close(Log, Read, Next) ->
     ok = osiris_log:close(Log),
-    {lists:append(lists:reverse(Chunks)), Next, Last}.
+    Stamp = case Read of [#{first := First, time := Time} | _] -> {First, Time}; [] -> none end,
+    {lists:reverse(Read), Next, Stamp}.
 
 %% Returns the chunk with an offset, or the first one from a time on. It runs on the writer's node.
--spec find_chunk(pid(), non_neg_integer() | {timestamp, integer()}) -> chunk().
+-spec find_chunk(pid(), non_neg_integer() | {timestamp, integer()}) -> stamp().
 find_chunk(Writer, Start) ->
     {Chunk, Log} = case osiris_log:read_header(open_log(Writer, Start)) of
                        {ok, #{chunk_id := First, timestamp := Time}, Next} -> {{First, Time}, Next};
@@ -95,26 +99,18 @@ find_chunk(Writer, Start) ->
     ok = osiris_log:close(Log),
     Chunk.
 
--spec unpack({non_neg_integer(), binary() | tuple()}) -> [entry()].
-unpack({Offset, {batch, _, ?GZIP, _, Data}}) ->
-    try lists:enumerate(Offset, [Entry || <<0:1, Size:31, Entry:Size/binary>> <= gunzip(Data)])
-    catch error:_ -> [{Offset, compressed}]
-    end;
-unpack({Offset, {batch, _, _, _, _}}) -> [{Offset, compressed}];
-unpack(Entry) -> [Entry].
+%% Returns the first offset of each segment, in order. It runs on the writer's node.
+-spec list_segments(pid()) -> [non_neg_integer()].
+list_segments(Writer) ->
+    #{dir := Directory} = osiris_util:get_reader_context(Writer),
+    {ok, Files} = file:list_dir(Directory),
+    lists:sort([Offset || File <- Files, {Offset, ".index"} <- [string:to_integer(File)]]).
 
--spec gunzip(binary()) -> binary().
-gunzip(Data) ->
-    Zlib = zlib:open(),
-    ok = zlib:inflateInit(Zlib, 31, reset),
-    try iolist_to_binary(inflate(Zlib, zlib:safeInflate(Zlib, Data), ?LARGEST_BATCH))
-    after zlib:close(Zlib)
-    end.
-
--spec inflate(zlib:zstream(), tuple(), Room :: integer()) -> iolist().
-inflate(_, {finished, Last}, _) -> Last;
-inflate(Zlib, {continue, Part}, Room) when Room > 0 ->
-    [Part | inflate(Zlib, zlib:safeInflate(Zlib, []), Room - iolist_size(Part))].
+%% Returns the Bloom filter of a chunk with these filter values.
+-spec build_filter([binary()]) -> binary().
+build_filter([]) -> <<>>;
+build_filter(Values) ->
+    osiris_bloom:to_binary(lists:foldl(fun osiris_bloom:insert/2, osiris_bloom:init(16), Values)).
 
 %% Returns when all entries are committed, and raises if that takes longer than so many milliseconds. The
 %% stream drops an entry whose number is not above the last one of its producer, if it has a producer.

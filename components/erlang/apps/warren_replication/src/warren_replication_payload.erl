@@ -2,11 +2,13 @@
 %%
 %% In format 2 each message is a term of its own, so that one which a region can't decode spoils no other.
 %% Format 1 is one term with all of them.
+%%
+%% A stream's message may have notes: a second term behind its own, which releases up to 0.9.0 do not see.
 -module(warren_replication_payload).
 
--export([encode/1, join/1, split/1, decode/1, decode_term/1, to_format_1/1]).
+-export([encode/1, encode_noted/1, join/1, split/1, decode/1, decode_notes/1, decode_term/1, to_format_1/1]).
 
--export_type([message/0, encoded/0, stream_entry/0]).
+-export_type([message/0, encoded/0, stream_entry/0, notes/0]).
 
 -type index() :: warren_replication_ranges:index().
 %% time: when it entered its queue, in milliseconds since 1970 by its region's clock. content: RabbitMQ's
@@ -15,6 +17,9 @@
 -type encoded() :: {index(), Time :: integer(), binary()}.
 %% The stream that it was published to and its index there, its filter value if any, and its sections.
 -type stream_entry() :: {warren_replication_wire:id(), index(), [binary()], binary()}.
+%% filter: the Bloom filter of its chunk. The other keys are as in warren_replication_placement.
+-type notes() :: #{filter => binary(), behind => true, tracking => warren_replication_chunks:tracking(),
+                   own => boolean()}.
 
 -define(FORMAT, 2).
 -define(PROTOCOLS, [mc_amqp, mc_amqpl, mc_mqtt]).
@@ -22,6 +27,15 @@
 -spec encode([message()]) -> binary().
 encode(Messages) ->
     join([{Index, Time, erlang:term_to_iovec(Content)} || {Index, Time, Content} <- Messages]).
+
+-spec encode_noted([{message(), notes()}]) -> binary().
+encode_noted(Messages) ->
+    join([{Index, Time, [erlang:term_to_iovec(Content), encode_notes(Notes)]}
+          || {{Index, Time, Content}, Notes} <- Messages]).
+
+-spec encode_notes(notes()) -> binary().
+encode_notes(Notes) when map_size(Notes) =:= 0 -> <<>>;
+encode_notes(Notes) -> term_to_binary(Notes).
 
 -spec join([{index(), integer(), iodata()}]) -> binary().
 join(Messages) ->
@@ -56,6 +70,28 @@ decode(Encoded) ->
                             _ -> {Messages, [Index | Failed]}
                         end
                 end, {[], []}, Encoded).
+
+%% Returns the valid notes of a message that this region can decode.
+-spec decode_notes(encoded()) -> notes().
+decode_notes({_, _, Data}) ->
+    {_, Used} = binary_to_term(Data, [safe, used]),
+    case decode_term(binary_part(Data, Used, byte_size(Data) - Used)) of
+        {ok, #{} = Notes} -> maps:filter(fun is_note/2, Notes);
+        _ -> #{}
+    end.
+
+%% A stream's writer takes these as they are.
+-spec is_note(term(), term()) -> boolean().
+is_note(filter, Filter) -> is_binary(Filter) andalso byte_size(Filter) >= 16 andalso byte_size(Filter) < 256;
+is_note(behind, Value) -> Value =:= true;
+is_note(own, Value) -> is_boolean(Value);
+is_note(tracking, #{} = Tracking) -> lists:all(fun is_tracked/1, maps:to_list(Tracking));
+is_note(_, _) -> false.
+
+-spec is_tracked({term(), term()}) -> boolean().
+is_tracked({{Type, <<Name/binary>>}, Value}) when Type =:= offset; Type =:= sequence ->
+    byte_size(Name) < 256 andalso is_integer(Value) andalso Value >= 0 andalso Value < 1 bsl 64;
+is_tracked(_) -> false.
 
 %% Only for what this region has encoded itself.
 -spec to_format_1(binary()) -> binary().

@@ -1,7 +1,8 @@
 %% This region's quorum queues and streams, and what the plugin keeps among the options of their records.
 -module(warren_replication_queues).
 
--export([list/1, find/2, find_leader/1, is_current/1, renew_id/2, mark_opaque/1, add_return/2, read_live/1]).
+-export([list/1, list_streams/1, find/2, find_leader/1, is_current/1, renew_id/2, mark_opaque/1, add_return/2,
+         read_live/1]).
 %% Called by brokers of the region that still run the plugin of format 1.
 -export([poll_here/1, read_here/4, inspect/1]).
 
@@ -42,6 +43,13 @@ list(Config) ->
     {New, Identified} = lists:partition(fun(#{id := Id}) -> Id =:= none end, Queues),
     {Now, Later} = lists:split(min(?NEW_IDS, length(New)), New),
     warren_replication_parallel:map(fun(Queue) -> renew_id(Queue, 0) end, Now, none) ++ Later ++ Identified.
+
+%% Returns the streams that are replicated, and gives none an id.
+-spec list_streams(warren_replication_config:config()) -> [queue()].
+list_streams(Config) ->
+    [Stream || Record <- warren_replication_metadata:list_queues(),
+               #{type := stream, vhost := Vhost, name := Name} = Stream <- [describe(Record)],
+               warren_replication_config:is_queue_included(Vhost, Name, Config)].
 
 -spec find(binary(), binary()) -> none | queue().
 find(Vhost, Name) ->

@@ -13,8 +13,9 @@
 -type index() :: warren_replication_ranges:index().
 -type batch() :: warren_replication_batches:batch().
 
-%% blocked: from when on its messages count as blocked. from: the index at which the next attempt starts.
--record(failure, {text :: binary(), blocked :: integer(), retry :: integer(), from = 0 :: index()}).
+%% text: none if it only waits. blocked: from when on its messages count as blocked. from: the index at which
+%% the next attempt starts.
+-record(failure, {text :: none | binary(), blocked :: integer(), retry :: integer(), from = 0 :: index()}).
 %% waiting: the queues whose turn is to come. running: the bytes of each step.
 -record(restore, {source :: binary(), config :: warren_replication_config:config(),
                   waiting = [] :: [{id(), map()}], running = #{} :: #{id() => non_neg_integer()},
@@ -63,7 +64,7 @@ list_waiting(Restore) -> Restore.
 
 -spec report_failures(binary(), #{id() => #failure{}}) -> ok.
 report_failures(Source, Failed) ->
-    _ = case lists:sort([Text || _ := #failure{text = Text} <- Failed]) of
+    _ = case lists:sort([Text || _ := #failure{text = Text} <- Failed, Text =/= none]) of
             [] -> warren_replication_status:clear_error({restore, Source});
             [Text | _] -> warren_replication_status:record_error({restore, Source}, {text, Text})
         end,
@@ -111,6 +112,8 @@ start_step(Id, Queue, #restore{source = Source, config = Config, failed = Failed
 to_failure({blocked, Reason, From, Pause}, Queue) ->
     (to_failure(Reason, Queue))#failure{blocked = now_ms(), from = From, retry = now_ms() + Pause};
 to_failure({blocked, Reason}, Queue) -> to_failure({blocked, Reason, 0, ?RETRY_AFTER}, Queue);
+to_failure({wait, Pause}, _) ->
+    #failure{text = none, blocked = now_ms() + ?PATIENCE, retry = now_ms() + Pause};
 to_failure({retry, Reason, Pause}, Queue) -> (to_failure(Reason, Queue))#failure{retry = now_ms() + Pause};
 to_failure(Reason, Queue) ->
     Text = ["queue ", warren_replication_catalog:format_name(Queue), ": ",

@@ -1,8 +1,8 @@
 %% What the agent has asked for, and what the workers report, on the broker of the store's leader.
 -module(warren_replication_status).
 
--export([new/0, direct/1, read_directive/0, can_restore/1, can_append/1, update/2, read_fields/1,
-         read_field/2, list_blocked/1, record_error/2, clear_error/1]).
+-export([new/0, direct/1, read_directive/0, can_restore/1, can_append/1, is_taking_over/1, update/2,
+         read_fields/1, read_field/2, list_blocked/1, record_error/2, clear_error/1]).
 
 -export_type([directive/0, report/0]).
 
@@ -12,15 +12,17 @@
 %% follow: the primary, if this region is a standby. release: whether it is closed and serves nobody.
 %% open: whether applications can use it. promoting: the regions whose traffic it is taking over. Both are
 %% missing while that is unknown. sync_record: what the primary's agent knows (warren_replication_sync_state).
+%% opening: the promoted region waits for its streams; with the old primary, and whether that has closed.
 -type directive() :: #{epoch := non_neg_integer(), restore := [binary()], adopt := #{binary() => binary()},
                        follow := none | binary(), release := boolean(), open => boolean(),
-                       promoting => [binary()], sync_record => #{latest := _, recorded := boolean()}}.
+                       promoting => [binary()], sync_record => #{latest := _, recorded := boolean()},
+                       opening => #{from := binary(), closed := boolean()}}.
 %% replicas: by region; warren_replication_machine:summarize/1, and what its workers have added.
 %% unreleased: how many messages that another region has restored are still in this one's queues, and when
-%% they were counted.
+%% they were counted. streams: their `count`, the epoch for which they are `prepared`, and their `mismatches`.
 -type report() :: #{now := integer(), replicas := #{binary() => map()}, unreleased := map(),
-                    synchronous := off | map()}.
--type part() :: unreleased | synchronous | claims | drained |
+                    synchronous := off | map(), streams := map()}.
+-type part() :: unreleased | synchronous | claims | drained | streams |
                 {replica | history | definitions | restore | sender, binary()}.
 
 %% Milliseconds for which a directive holds. Without an agent nobody knows whether it is still right.
@@ -47,6 +49,7 @@ direct(Directive) ->
     Stored = warren_replication_store:query(summarize, []),
     Ahead = warren_replication_owner_revisions:list_ahead(Config),
     #{now => os:system_time(millisecond), unreleased => Unreleased, synchronous => describe_confirms(Config),
+      streams => read_fields(streams),
       replicas => #{Peer => describe_replica(Peer, maps:get(Peer, Stored, #{}), Reported,
                                              lists:member(Peer, Ahead))
                     || Peer := Reported <- Reports}}.
@@ -111,7 +114,18 @@ can_restore(Source) ->
 
 %% A standby's streams get every region's messages at once: nobody consumes them there.
 -spec can_append(binary()) -> boolean().
-can_append(Source) -> maps:get(follow, read_directive()) =/= none orelse can_restore(Source).
+can_append(Source) ->
+    maps:get(follow, read_directive()) =/= none orelse is_taking_over(Source) orelse can_restore(Source).
+
+%% Says whether this region succeeds a primary, and is not open yet.
+-spec is_taking_over(binary()) -> boolean().
+is_taking_over(Source) ->
+    case read_directive() of
+        #{open := false, opening := #{from := Source}} -> true;
+        #{open := false, promoting := Sources} ->
+            lists:member(Source, Sources) andalso warren_replication_role:read_primary() =/= none;
+        _ -> false
+    end.
 
 %% Each field has one worker that writes it.
 -spec update(part(), map()) -> ok.

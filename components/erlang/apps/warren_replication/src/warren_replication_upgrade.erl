@@ -4,7 +4,7 @@
 %% the new ones answer its calls.
 -module(warren_replication_upgrade).
 
--export([yield_to_old_broker/0, poll_queues/1, inspect_queue/1, read_queue/3, read_stream/4]).
+-export([yield_to_old_broker/0, yield_to/1, poll_queues/1, inspect_queue/1, read_queue/3, read_stream/4]).
 
 -type index() :: warren_replication_ranges:index().
 -type ranges() :: warren_replication_ranges:ranges().
@@ -21,6 +21,13 @@ yield_to_old_broker() ->
     Versions = erpc:multicall(Nodes, warren_replication_machine, version, [], ?TIMEOUT),
     _ = lists:any(fun(Node) -> ra:transfer_leadership(Member, {Name, Node}) =:= ok end,
                   [Node || {Node, {error, {exception, undef, _}}} <- lists:zip(Nodes, Versions)]),
+    ok.
+
+%% A broker of 0.9.0 or earlier can't place messages in the streams that it leads, and appends them itself.
+-spec yield_to(node()) -> ok.
+yield_to(Node) ->
+    {Name, _} = Member = warren_replication_store:member(),
+    _ = ra:transfer_leadership(Member, {Name, Node}),
     ok.
 
 -spec poll_queues([{Id, member(), Seen :: none | index(), Sent :: index()}]) -> [{Id, atom() | map()}].

@@ -20,3 +20,12 @@ refused_message_spoils_no_other_test_() ->
             ++ [term_to_binary(Term)
                 || Term <- [{mc, lists, data, #{}}, {mc, mc_amqp, [fun erlang:self/0], #{}},
                             {mc, mc_amqp, data, #{ttl => <<"soon">>}}]]].
+
+notes_are_checked_and_leave_the_message_as_earlier_releases_decode_it_test() ->
+    Message = {2, 0, {<<"stream-a">>, 7, [], <<"sections">>}},
+    Valid = #{filter => <<0:128>>, tracking => #{{offset, <<"billing">>} => 5}, own => true},
+    Invalid = #{filter => <<0:2048>>, tracking => #{{offset, <<"billing">>} => -1}, own => 1},
+    Payload = warren_replication_payload:encode_noted([{Message, Notes} || Notes <- [Valid, Invalid, #{}]]),
+    ?assertEqual({[Message, Message, Message], []}, decode(Payload)),
+    ?assertEqual([Valid, #{}, #{}], lists:map(fun warren_replication_payload:decode_notes/1,
+                                              warren_replication_payload:split(Payload))).

@@ -1,0 +1,113 @@
+%% Prepares the streams of a promoted region, which its agent keeps closed meanwhile.
+%%
+%% No offset may be given out twice. If the old primary has closed, and all of its offsets are here, the
+%% streams go on where they are. Otherwise each of them jumps (warren_replication_placement).
+-module(warren_replication_opening).
+
+-export([run/1]).
+%% Called on the node of a stream's writer.
+-export([prepare_here/2]).
+
+-import(warren_replication_clock, [now_ms/0]).
+
+-type config() :: warren_replication_config:config().
+-type stream() :: warren_replication_queues:queue().
+%% When the streams were last counted, and how far the metadata was then.
+-type count() :: {integer(), warren_replication_metadata:position()}.
+
+%% Milliseconds.
+-define(INTERVAL, 25).
+-define(COUNT_EVERY, 1000).
+-define(TIMEOUT, 5000).
+%% Milliseconds for which the old primary's last messages are waited for; less than the agent waits.
+-define(PATIENCE, 10_000).
+%% Streams at a time.
+-define(AT_ONCE, 32).
+
+-spec run(config()) -> no_return().
+run(Config) -> run({now_ms() - ?COUNT_EVERY, warren_replication_metadata:new()}, Config).
+
+-spec run(count(), config()) -> no_return().
+run(Counted, Config) ->
+    Prepared = warren_replication_status:read_field(streams, prepared),
+    _ = case warren_replication_status:read_directive() of
+            #{epoch := Epoch, opening := Opening} when Epoch =/= Prepared -> prepare(Epoch, Opening, Config);
+            _ -> timer:sleep(4 * ?INTERVAL)
+        end,
+    run(count_streams(Counted, Config), Config).
+
+%% The agent of a region without streams does not wait for this worker.
+-spec count_streams(count(), config()) -> count().
+count_streams({Time, Before} = Counted, Config) ->
+    IsDue = now_ms() - Time >= ?COUNT_EVERY
+        orelse maps:get(promoting, warren_replication_status:read_directive(), []) =/= [],
+    case IsDue andalso warren_replication_metadata:detect_change(Before) of
+        false -> Counted;
+        {false, Position} -> {now_ms(), Position};
+        {true, Position} ->
+            Count = length(warren_replication_queues:list_streams(Config)),
+            warren_replication_status:update(streams, #{count => Count}),
+            {now_ms(), Position}
+    end.
+
+-spec prepare(non_neg_integer(), #{from := binary(), closed := boolean()}, config()) -> ok.
+prepare(Epoch, #{from := Source, closed := IsClosed}, Config) ->
+    %% A region that has missed an epoch knows nothing of that epoch's offsets.
+    Since = IsClosed andalso os:system_time(millisecond),
+    IsWhole = await_messages(Source, Since, now_ms() + ?PATIENCE) andalso IsClosed
+        andalso warren_replication_store:inspect(find_served, [Source]) =:= Epoch - 1,
+    Streams = warren_replication_queues:list_streams(Config),
+    _ = IsWhole orelse Streams =:= [] orelse
+        logger:notice("warren_replication: the offsets of streams jump, since ~ts may have given out more "
+                      "than this region has", [Source]),
+    prepare_streams(Streams, Epoch, case IsWhole of true -> stay; false -> {jump, Epoch} end).
+
+%% Returns whether the streams have all that the source has sent, and that is all that it had at a time.
+-spec await_messages(binary(), false | integer(), Deadline :: integer()) -> boolean().
+await_messages(Source, Since, Deadline) ->
+    Replica = warren_replication_status:read_fields({replica, Source}),
+    HasArrived = Since =:= false orelse maps:get(complete_until, Replica, 0) >= Since,
+    Waiting = [Id || Id := #{count := Count} <- warren_replication_store:inspect(list_queues, [Source]),
+                     Count > 0, warren_replication_streams:is_stream(Id)],
+    case {HasArrived andalso Waiting =:= [], now_ms() < Deadline} of
+        {true, _} -> maps:get(unreadable, Replica, []) =:= [];
+        {false, false} -> false;
+        {false, true} ->
+            timer:sleep(?INTERVAL),
+            await_messages(Source, Since, Deadline)
+    end.
+
+%% A stream without a leader gives out no offset, and is tried again for as long as the epoch lasts.
+-spec prepare_streams([stream()], non_neg_integer(), stay | {jump, non_neg_integer()}) -> ok.
+prepare_streams([], Epoch, _) -> warren_replication_status:update(streams, #{prepared => Epoch});
+prepare_streams(Streams, Epoch, Step) ->
+    {Now, Later} = lists:split(min(?AT_ONCE, length(Streams)), Streams),
+    Results = warren_replication_parallel:map(fun(Stream) -> prepare_stream(Stream, Step) end, Now, failed),
+    Failed = [Stream || Step =/= stay, {Stream, failed} <- lists:zip(Now, Results)],
+    _ = Failed =:= [] orelse timer:sleep(?INTERVAL),
+    case warren_replication_role:read_epoch() > Epoch of
+        true -> ok;
+        false -> prepare_streams(Later ++ Failed, Epoch, Step)
+    end.
+
+-spec prepare_stream(stream(), stay | {jump, non_neg_integer()}) -> ok.
+prepare_stream(#{vhost := Vhost, name := Name}, Step) ->
+    case warren_replication_queues:find(Vhost, Name) of
+        #{type := stream, member := {Writer, Node}} ->
+            try erpc:call(Node, ?MODULE, prepare_here, [Writer, Step], ?TIMEOUT)
+            catch error:{exception, undef, [{?MODULE, _, _, _} | _]} ->
+                    logger:warning("warren_replication: stream ~0tp keeps its offsets: ~ts",
+                                   [Name, warren_replication_reasons:describe(not_upgraded)])
+            end;
+        _ -> ok
+    end.
+
+%% A stream that stays only goes back to its writer's own way of ending a segment.
+-spec prepare_here(pid(), stay | {jump, non_neg_integer()}) -> ok.
+prepare_here(Writer, stay) ->
+    {ok, _} = warren_replication_writer:extend(Writer, own, fun(_) -> {[], ok} end),
+    ok;
+prepare_here(Writer, {jump, Epoch}) ->
+    Plan = fun(Head) -> {warren_replication_placement:plan_jump(Epoch, Head), ok} end,
+    {ok, Chunk} = warren_replication_writer:extend(Writer, own, Plan),
+    warren_replication_writer:await_commit({Writer, Chunk}, ?TIMEOUT).

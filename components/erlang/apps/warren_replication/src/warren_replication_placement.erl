@@ -1,0 +1,212 @@
+%% Decides at which offsets another region's messages go into a stream, and plans the chunks. Pure.
+%%
+%% A reader remembers an offset, and skips what lies below. So a standby gives each message the offset that it
+%% has in the primary, and leaves a gap where the primary has no message. A region that is promoted without
+%% the old primary's last messages jumps: it leaves a gap that is wider than those can be.
+%%
+%% For example, east has the offsets 0 to 1699 when it is lost, and west has 0 to 1499:
+%%
+%%   west jumps       Its next messages get 20000000000 to 20000000099. A reader that is at 1699 gets them.
+%%   east returns     Its messages 1500 to 1699 are late. West appends them, at 20000000100 to 20000000299.
+%%   east follows     It copies all 300, since a late message counts as published where it was appended.
+%%
+%% So east has its last 200 messages twice, and a reader that has passed them in west gets them after a
+%% failback too.
+%%
+%% The plugin's own state of a stream is among the stream's tracking data, and so is written with the chunks.
+-module(warren_replication_placement).
+
+-export([plan_append/3, plan_jump/2, plan_repeat/1, smallest_jump/0]).
+-export([read_mismatch/1, classify_chunk/1, select_clients/1, select_origins/1]).
+
+-export_type([mode/0, entry/0, update/0]).
+
+-type offset() :: non_neg_integer().
+-type head() :: warren_replication_writer:head().
+-type draft() :: warren_replication_chunks:draft().
+-type tracking() :: warren_replication_chunks:tracking().
+%% follow: the source is the primary. take_over: it was, and this region is about to open. late: this region
+%% is the primary. append: offsets mean nothing between the two regions. wait: the source is no primary, so
+%% only those entries are done that the stream already has.
+-type mode() :: follow | take_over | late | append | wait.
+%% offset: in the source. behind: the source has jumped since. origin: the stream that the message was
+%% published to, and its index there. An entry without one is the last offset of a gap.
+-type entry() :: #{offset := offset(), behind := boolean(), origin => {binary(), pos_integer()},
+                   message => binary(), filter => binary()}.
+%% The source's tracking data as of the last entry. own: whether clients have written it there.
+-type update() :: #{tracking := tracking(), own := boolean()}.
+
+%% Whether the plugin has copied a chunk (1), or has written it as this region's own (0).
+-define(COPY, {sequence, <<"warren.copy">>}).
+%% The offset after this region's last jump.
+-define(FLOOR, {sequence, <<"warren.floor">>}).
+%% The last offset that is not the same message here and at its origin. The stream drops it with that offset.
+-define(MISMATCH, {offset, <<"warren.mismatch">>}).
+%% Offsets that a jump leaves out at least: a day at 100,000 messages a second.
+-define(JUMP, 10_000_000_000).
+%% The most messages of a chunk, and the bytes after which it gets no more.
+-define(MESSAGES, 4096).
+-define(BYTES, 262_144).
+
+%% drafts: the last one first. A draft of messages has them in reverse, with their number and bytes.
+-record(plan, {next :: offset(), tracking :: tracking(), floor :: offset(), drafts = [] :: [map()]}).
+
+%% Returns the chunks, and how many of the entries are done with them.
+-spec plan_append(mode(), {[entry(), ...], update()}, head()) -> {[draft()], non_neg_integer()}.
+plan_append(wait, {Entries, _}, Head) ->
+    Plan = begin_plan(Head),
+    {[], length(lists:takewhile(fun(Entry) -> not is_new(Entry, Plan) end, Entries))};
+plan_append(Mode, {Entries, Update}, Head) ->
+    Placed = lists:foldl(fun(Entry, Plan) -> add_entry(choose_place(Mode, Entry, Plan), Entry, Plan) end,
+                         begin_plan(Head), Entries),
+    Updated = case choose_place(Mode, lists:last(Entries), Placed) of
+                  same -> add_update(Update, Placed);
+                  _ -> Placed
+              end,
+    {end_plan(Updated, Head), length(Entries)}.
+
+-spec smallest_jump() -> pos_integer().
+smallest_jump() -> ?JUMP.
+
+%% Each epoch has offsets of its own, so that a region that has missed a promotion jumps beyond that one too.
+-spec plan_jump(Epoch :: non_neg_integer(), head()) -> [draft()].
+plan_jump(Epoch, #{next := Next} = Head) ->
+    case read_floor(Head) of
+        Next when Next >= Epoch * ?JUMP -> [];
+        _ ->
+            Floor = max(Next + ?JUMP, Epoch * ?JUMP),
+            end_plan(track(#{?FLOOR => Floor}, add_gap(Floor, 0, begin_plan(Head))), Head)
+    end.
+
+%% Writes what clients have stored once more, for a standby that has copied the log without it.
+-spec plan_repeat(head()) -> [draft()].
+plan_repeat(#{next := Next, tracking := Tracking} = Head) ->
+    case select_clients(Tracking) of
+        None when map_size(None) =:= 0 -> [];
+        Stored -> end_plan(track(Stored, add_gap(Next + 1, 0, begin_plan(Head))), Head)
+    end.
+
+-spec begin_plan(head()) -> #plan{}.
+begin_plan(#{next := Next, tracking := Tracking} = Head) ->
+    #plan{next = Next, tracking = Tracking, floor = read_floor(Head)}.
+
+%% The first chunk records the mismatch of an earlier release's copies, which its mark would hide.
+-spec end_plan(#plan{}, head()) -> [draft()].
+end_plan(#plan{drafts = []}, _) -> [];
+end_plan(#plan{drafts = Drafts}, #{tracking := Stored} = Head) ->
+    [#{tracking := Tracking} = First | Rest] = lists:reverse(lists:map(fun end_draft/1, Drafts)),
+    Mismatch = read_mismatch(Head),
+    case maps:get(?MISMATCH, Stored, -1) of
+        Mismatch -> [First | Rest];
+        _ -> [First#{tracking := maps:merge(#{?MISMATCH => Mismatch}, Tracking)} | Rest]
+    end.
+
+-spec end_draft(map()) -> draft().
+end_draft(#{messages := Messages} = Draft) ->
+    maps:without([count, bytes], Draft#{messages := lists:reverse(Messages)});
+end_draft(Gap) -> Gap.
+
+%% A standby that has jumped itself has readers that went past the primary's messages from before.
+-spec choose_place(mode(), entry(), #plan{}) -> same | late | append.
+choose_place(take_over, #{offset := Offset}, #plan{floor = Floor}) when Offset < Floor -> late;
+choose_place(follow, #{offset := Offset, behind := true}, #plan{floor = Floor}) when Offset < Floor -> late;
+choose_place(Mode, _, _) when Mode =:= follow; Mode =:= take_over -> same;
+choose_place(Mode, _, _) -> Mode.
+
+-spec is_new(entry(), #plan{}) -> boolean().
+is_new(#{origin := {Producer, Index}}, #plan{tracking = Tracking}) ->
+    Index > maps:get({sequence, Producer}, Tracking, 0);
+is_new(_, _) -> false.
+
+-spec add_entry(same | late | append, entry(), #plan{}) -> #plan{}.
+add_entry(Place, #{offset := Offset} = Entry, Plan) ->
+    case {is_new(Entry, Plan), Place} of
+        {true, same} -> note_mismatch(Entry, add_message(Entry, 1, add_gap(Offset, 1, Plan)));
+        {true, append} -> note_mismatch(Entry, add_message(Entry, 1, Plan));
+        {true, late} -> add_message(Entry, 0, Plan);
+        {false, same} -> add_gap(Offset + 1, 1, Plan);
+        {false, _} -> Plan
+    end.
+
+-spec note_mismatch(entry(), #plan{}) -> #plan{}.
+note_mismatch(#{origin := {_, Next}}, #plan{next = Next} = Plan) -> Plan;
+note_mismatch(#{origin := {_, Index}}, #plan{next = Next, tracking = Tracking} = Plan) ->
+    track(#{?MISMATCH => lists:max([Next - 1, Index - 1, maps:get(?MISMATCH, Tracking, 0)])}, Plan).
+
+-spec add_gap(Until :: offset(), Copy :: 0 | 1, #plan{}) -> #plan{}.
+add_gap(Until, _, #plan{next = Next} = Plan) when Next >= Until -> Plan;
+add_gap(Until, Copy, #plan{next = Next, drafts = Drafts} = Plan) ->
+    Width = min(Until - Next, warren_replication_chunks:widest_gap()),
+    Gap = #{gap => Width, tracking => #{?COPY => Copy}},
+    add_gap(Until, Copy, Plan#plan{next = Next + Width, drafts = [Gap | Drafts]}).
+
+-spec add_message(entry(), Copy :: 0 | 1, #plan{}) -> #plan{}.
+add_message(#{origin := {Producer, Index}, message := Message, filter := Filter}, Copy,
+            #plan{next = Next, drafts = Drafts} = Plan) ->
+    {#{messages := Messages, count := Count, bytes := Bytes} = Draft, Earlier} =
+        case Drafts of
+            [#{filter := Filter, tracking := #{?COPY := Copy}, count := Few, bytes := Small} = Last | Rest]
+              when Few < ?MESSAGES, Small < ?BYTES ->
+                {Last, Rest};
+            _ -> {#{messages => [], count => 0, bytes => 0, filter => Filter, tracking => #{?COPY => Copy}},
+                  Drafts}
+        end,
+    Longer = Draft#{messages := [Message | Messages], count := Count + 1,
+                    bytes := Bytes + byte_size(Message)},
+    track(#{{sequence, Producer} => Index}, Plan#plan{next = Next + 1, drafts = [Longer | Earlier]}).
+
+%% Tracking data needs a chunk. Without one, what the source has only copied is an echo of this region's own.
+-spec add_update(update(), #plan{}) -> #plan{}.
+add_update(#{tracking := Sent, own := IsOwn}, #plan{next = Next, tracking = Tracking} = Plan) ->
+    Origins = #{Key => Index || Key := Index <- select_origins(Sent), Index > maps:get(Key, Tracking, 0)},
+    Changes = #{Key => Value || Key := Value <- maps:merge(select_clients(Sent), Origins),
+                                maps:find(Key, Tracking) =/= {ok, Value}},
+    case Plan#plan.drafts of
+        [_ | _] -> track(Changes, Plan);
+        [] when IsOwn, map_size(Changes) > 0 -> track(Changes, add_gap(Next + 1, 1, Plan));
+        [] -> Plan
+    end.
+
+-spec track(tracking(), #plan{}) -> #plan{}.
+track(Changes, #plan{tracking = All, drafts = [#{tracking := Own} = Last | Earlier]} = Plan) ->
+    Plan#plan{tracking = maps:merge(All, Changes),
+              drafts = [Last#{tracking := maps:merge(Own, Changes)} | Earlier]}.
+
+%%% What a stream's tracking data says
+
+%% Returns 0 for a stream that has never jumped in this region.
+-spec read_floor(head()) -> offset().
+read_floor(#{tracking := Tracking}) -> maps:get(?FLOOR, Tracking, 0).
+
+%% Returns the offset after which each message has the offset that it has at its origin; -1 if all have.
+%% Releases up to 0.9.0 appended copies at any offset, and left no mark.
+-spec read_mismatch(head()) -> integer().
+read_mismatch(#{next := Next, tracking := Tracking, written := Written}) ->
+    Marked = maps:get(element(2, ?COPY), Written, -1),
+    Unmarked = [max(Next, Index) - 1
+                || {_, Producer} := Index <- select_origins(Tracking), maps:get(Producer, Written) > Marked],
+    lists:max([maps:get(?MISMATCH, Tracking, -1) | Unmarked]).
+
+%% own: clients or the writer have written it, or an earlier release. late: the plugin has, as this region's.
+-spec classify_chunk(warren_replication_chunks:chunk()) -> own | late | copy.
+classify_chunk(#{type := snapshot}) -> own;
+classify_chunk(#{tracking := #{?COPY := 1}}) -> copy;
+classify_chunk(#{type := messages, tracking := #{?COPY := 0}}) -> late;
+classify_chunk(_) -> own.
+
+%% Returns the offsets that readers have stored, and the sequences of named producers.
+-spec select_clients(tracking()) -> tracking().
+select_clients(Tracking) -> maps:filter(fun(Key, _) -> is_of_client(Key) end, Tracking).
+
+%% An AMQP channel is a producer too, whose name begins with its process, and ends with it.
+-spec is_of_client({atom(), binary()}) -> boolean().
+is_of_client(Key) when Key =:= ?COPY; Key =:= ?FLOOR; Key =:= ?MISMATCH -> false;
+is_of_client({sequence, <<"<0.", Rest/binary>>}) -> binary:match(Rest, <<">_-">>) =:= nomatch;
+is_of_client({sequence, Name}) -> not warren_replication_streams:is_producer(Name);
+is_of_client({Type, _}) -> Type =:= offset.
+
+%% Returns, for each stream of another region, the last index that this stream has of it.
+-spec select_origins(tracking()) -> tracking().
+select_origins(Tracking) ->
+    #{Key => Index || {sequence, Name} = Key := Index <- Tracking,
+                      warren_replication_streams:is_producer(Name)}.

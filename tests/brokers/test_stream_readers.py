@@ -1,0 +1,93 @@
+"""A stream's reader may get a message again after a promotion, and never skips one."""
+
+from __future__ import annotations
+
+from tests.brokers.cluster import make_bodies
+from tests.brokers.streams import publish_with_stored_offsets
+from tests.brokers.waiting import wait_for_value, wait_until
+
+
+def test_named_reader_gets_exactly_its_backlog_after_a_switchover_and_back(pair, log):
+    pair.primary.declare(log.name, queue_type="stream")
+    publish_with_stored_offsets(log, pair.primary, bodies := make_bodies("m", 1500))
+    pair.switch_over()
+    assert log.resume(pair.primary) == bodies[1000:]
+    assert log.read(pair.primary) == log.read(pair.standby)
+    log.store_after(pair.primary, bodies[1199])
+    pair.switch_over()
+    assert log.resume(pair.primary) == bodies[1200:]
+
+
+def test_reader_with_a_filter_gets_its_messages_after_a_switchover(pair, log):
+    pair.primary.declare(log.name, queue_type="stream")
+    log.publish(pair.primary, red := make_bodies("red", 1500), value="red")
+    log.publish(pair.primary, make_bodies("blue", 100), value="blue")
+    log.publish(pair.primary, make_bodies("plain", 100))
+    pair.switch_over()
+    assert log.read_bodies(pair.primary, value="red") == red
+
+
+def test_named_producer_that_sends_its_last_messages_again_stores_none_twice(pair, log):
+    pair.primary.declare(log.name, queue_type="stream")
+    log.publish(pair.primary, bodies := make_bodies("m", 1500), producer="meter")
+    pair.switch_over()
+    assert log.query_sequence(pair.primary, "meter") == 1500
+    log.publish(pair.primary, [*bodies[1400:], b"next"], producer="meter", first_id=1401)
+    assert log.read_bodies(pair.primary) == [*bodies, b"next"]
+
+
+def fail_over_with_a_tail(pair, log) -> list[bytes]:
+    """Returns the 200 messages that the new primary lacks, behind 1,500 that it has."""
+    old = pair.primary
+    old.declare(log.name, queue_type="stream")
+    log.publish(old, make_bodies("m", 1500))
+    pair.standby.catch_up(old)
+    pair.cut(old)
+    log.publish(old, tail := make_bodies("tail", 200))
+    pair.fail_over()
+    return tail
+
+
+def test_running_reader_gets_what_the_new_primary_confirms_after_a_failover(pair, log):
+    old = pair.primary
+    fail_over_with_a_tail(pair, log)
+    remembered, _ = log.read(old)[-1]
+    log.publish(pair.primary, new := make_bodies("new", 100))
+    assert log.read_bodies(pair.primary, remembered) == new
+    with pair.primary.channel() as channel:
+        channel.basic_qos(prefetch_count=100)
+        deliveries = channel.consume(log.name, arguments={"x-stream-offset": remembered + 1})
+        assert [next(deliveries)[2] for _ in new] == new
+
+
+def test_reader_that_passed_the_lost_messages_gets_them_after_a_failback(pair, log):
+    old, tail = pair.primary, fail_over_with_a_tail(pair, log)
+    log.publish(pair.primary, [b"new"])
+    log.store_after(pair.primary, b"new")
+    remembered, _ = log.read(pair.primary)[-1]
+    pair.heal()
+    pair.wait_until_handed_over(old)
+    pair.switch_over()
+    assert log.resume(old) == log.read_bodies(old, remembered) == tail
+
+
+def test_reader_gets_the_lost_messages_although_both_regions_failed_in_turn(pair, log):
+    first, second, tail = pair.primary, pair.standby, fail_over_with_a_tail(pair, log)
+    log.publish(second, [b"in second"])
+    remembered, _ = log.read(second)[-1]
+    pair.fail_over()
+    log.publish(first, [b"in first"])
+    pair.heal()
+    expected = {*tail, b"in first"}
+    wait_until(lambda: expected <= set(log.read_bodies(first, remembered)))
+
+
+def test_empty_stream_jumps_too(pair, log):
+    old, new = pair.primary, pair.standby
+    old.declare(log.name, queue_type="stream")
+    wait_for_value(lambda: new.count(log.name), 0)
+    pair.cut(old)
+    log.publish(old, [b"lost"])
+    pair.fail_over()
+    log.publish(new, [b"new"])
+    assert log.read_bodies(new, 0) == [b"new"]

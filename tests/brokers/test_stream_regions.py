@@ -1,0 +1,90 @@
+"""Readers keep their place in regions of several brokers, with two standbys, and through an upgrade."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.brokers.cluster import make_bodies
+from tests.brokers.regions import Region, run_regions
+from tests.brokers.streams import publish_with_stored_offsets
+from tests.brokers.waiting import wait_for_value, wait_until
+
+RELEASE = "e981d171"
+
+_MOVE_WRITER = """
+{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)),
+{ok, _} = rabbit_stream_coordinator:restart_stream(Queue, #{preferred_leader_node => binary_to_atom(Node)}),
+ok
+"""
+
+
+def list_mismatches(region: Region) -> list[str] | None:
+    found = region.direct()["streams"].get("mismatches")
+    return found and [one["stream"] for one in found]
+
+
+def test_full_segments_move_no_offset_and_keep_what_clients_have_stored(tmp_path, log):
+    with run_regions(tmp_path, east=1, west=3) as regions:
+        east, west = regions.all
+        east.declare(log.name, queue_type="stream", stream_max_segment_size_bytes=2000)
+        log.publish(east, first := make_bodies("first", 10), producer="meter")
+        log.store_after(east, first[4])
+        for number in range(10):
+            log.publish(east, make_bodies(f"m{number}", 30))
+            west.wait_for_streams(east)
+        regions.switch_over()
+        for broker in west.brokers:
+            west.evaluate(_MOVE_WRITER, Name=log.name, Node=broker.node)
+            wait_until(lambda: west.count(log.name))
+            assert (log.resume(west)[:5], log.query_sequence(west, "meter")) == (first[5:], 10)
+        assert log.read(west) == log.read(east)
+
+
+def test_second_standby_keeps_the_offsets_through_a_failover(tmp_path, log):
+    with run_regions(tmp_path, east=1, west=1, north=1) as regions:
+        east, west, north = regions.all
+        east.declare(log.name, queue_type="stream")
+        publish_with_stored_offsets(log, east, bodies := make_bodies("m", 700))
+        for standby in (west, north):
+            standby.wait_for_streams(east)
+        regions.cut(east)
+        log.publish(east, tail := make_bodies("tail", 20))
+        regions.fail_over(west)
+        log.publish(west, [b"new"])
+        regions.heal()
+        regions.wait_until_handed_over(east)
+        log.publish(west, [b"last"])
+        north.wait_for_streams(west)
+        north.wait_for_streams(east)
+        assert log.read(north) == log.read(west)
+        regions.switch_over(north)
+        assert log.resume(north) == [*bodies[200:], b"new", *tail, b"last"]
+
+
+def upgrade(regions, region: Region) -> None:
+    region.kill()
+    region.broker.release = None
+    regions.restart(region)
+
+
+@pytest.mark.parametrize(
+    ("order", "segment"), [(1, 1000), (-1, 10**6)], ids=["primary first", "standby first"]
+)
+def test_offset_that_was_stored_before_an_upgrade_is_translated(tmp_path, log, order, segment):
+    with run_regions(tmp_path, RELEASE, east=1, west=1) as regions:
+        east, west = regions.all
+        # With small segments, each chunk that the release copies follows a snapshot.
+        east.declare(log.name, queue_type="stream", stream_max_segment_size_bytes=segment)
+        publish_with_stored_offsets(log, east, bodies := make_bodies("m", 1500))
+        for region in regions.all[::order]:
+            west.wait_for_streams(east)
+            upgrade(regions, region)
+            wait_until(lambda region=region: region.count(log.name))
+            log.publish(east, more := make_bodies(region.name, 10))
+            bodies += more
+        regions.switch_over()
+        assert log.resume(west) == bodies[1000:]
+        wait_for_value(lambda: list_mismatches(west), [f"//{log.name}"])
+        log.store_after(west, bodies[1099])
+        regions.switch_over()
+        assert log.resume(east) == bodies[1100:]
