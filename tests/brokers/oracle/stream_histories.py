@@ -1,0 +1,163 @@
+"""Histories of streams with readers and named producers, whose failovers lose the last messages for a while.
+
+Plain RabbitMQ gets the same publishes, and says which messages each reader has to get.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass, field
+
+from tests.brokers.cluster import Cluster
+from tests.brokers.oracle.dice import Dice
+from tests.brokers.regions import Regions
+from tests.brokers.waiting import wait_until
+from tests.support.stream_client import Stream, StreamClient
+
+COLORS = ("red", "blue", None)
+
+
+@dataclass
+class Reader:
+    """A reader with a name asks the broker for its offset after each promotion. Others remember theirs."""
+
+    stream: Stream
+    name: str = ""
+    color: str | None = None
+    offset: int | None = None
+    received: Counter[bytes] = field(default_factory=Counter[bytes])
+
+    def read_messages(self, region: Cluster, most: int | None = None) -> None:
+        for offset, body in self.stream.read(region, self.offset, self.color)[:most]:
+            self.offset = offset
+            self.received[body] += 1
+
+    def store_offset(self, region: Cluster) -> None:
+        if self.name and self.offset is not None:
+            with StreamClient(region) as client:
+                client.store_offset(self.stream.name, self.name, self.offset)
+
+    def reconnect(self, region: Cluster) -> None:
+        if self.name:
+            with StreamClient(region) as client:
+                self.offset = client.query_offset(self.stream.name, self.name)
+
+    def count_repeats(self) -> int:
+        return self.received.total() - len(self.received)
+
+
+@dataclass
+class Producer:
+    """It numbers its messages, and sends the last ones again after each promotion."""
+
+    stream: Stream
+    name: str
+    last: list[bytes] = field(default_factory=list[bytes])
+    color: str | None = None
+    sent: int = 0
+
+    def publish_last(self, region: Cluster) -> None:
+        first_id = self.sent - len(self.last) + 1
+        self.stream.publish(
+            region, self.last, producer=self.name, first_id=first_id, value=self.color
+        )
+
+
+class StreamHistory:
+    """The two streams are the partitions of a super stream. AMQP publishes through its exchange."""
+
+    def __init__(self, seed: int, plain: Cluster, pair: Regions) -> None:
+        self.dice, self.plain, self.pair, self.name = Dice(seed), plain, pair, f"super{seed}"
+        self.streams = [Stream(f"{self.name}-{number}") for number in range(2)]
+        self.producers = [Producer(one, name) for one in self.streams for name in ("meter", "till")]
+        self.readers = [
+            Reader(stream, name, color)
+            for stream in self.streams
+            for name, color in (("billing", None), ("audit", "red"), ("", None), ("", "blue"))
+        ]
+        self.promotions: list[str] = []
+
+    def run(self) -> None:
+        self._declare_streams()
+        for _ in range(self.dice.randint(3, 5)):
+            self._do_work(6)
+            self.dice.pick_one(self._switch_over, self._fail_over)()
+        self._do_work(3)
+        for reader in self.readers:
+            reader.read_messages(self.pair.primary)
+
+    def list_skipped(self, reader: Reader) -> list[bytes]:
+        wanted = (reader.color or "").encode()
+        expected = reader.stream.read_bodies(self.plain)
+        return [one for one in expected if one.startswith(wanted) and one not in reader.received]
+
+    def _declare_streams(self) -> None:
+        size = self.dice.pick_one(3000, 30_000, 10**8)
+        for cluster in (self.plain, self.pair.primary):
+            names = [stream.name for stream in self.streams]
+            cluster.declare(*names, queue_type="stream", stream_max_segment_size_bytes=size)
+            with cluster.channel() as channel:
+                arguments = {"x-super-stream": True}
+                channel.exchange_declare(self.name, "direct", durable=True, arguments=arguments)
+                for order, name in enumerate(names):
+                    channel.queue_bind(name, self.name, name, {"x-stream-partition-order": order})
+
+    def _do_work(self, steps: int) -> None:
+        actions = (self._publish_named, self._publish_by_amqp, self._read_some, self._read_some)
+        for action in self.dice.choices(actions, k=steps):
+            action()
+
+    def _draw_bodies(self, color: str | None) -> list[bytes]:
+        word, count = self.dice.draw_word(), self.dice.pick_one(1, 10, 100)
+        return [f"{color}-{word}-{number}".encode() for number in range(count)]
+
+    def _publish_named(self) -> None:
+        producer = self.dice.choice(self.producers)
+        producer.color = self.dice.choice(COLORS)
+        producer.last = self._draw_bodies(producer.color)
+        producer.sent += len(producer.last)
+        for cluster in (self.plain, self.pair.primary):
+            producer.publish_last(cluster)
+
+    def _publish_by_amqp(self) -> None:
+        stream, color = self.dice.choice(self.streams), self.dice.choice(COLORS)
+        bodies, headers = self._draw_bodies(color), color and {"x-stream-filter-value": color}
+        for cluster in (self.plain, self.pair.primary):
+            cluster.publish(stream.name, bodies, self.name, headers=headers)
+
+    def _read_some(self) -> None:
+        for reader in self.dice.sample(self.readers, 4):
+            reader.read_messages(self.pair.primary, self.dice.pick_one(5, 50, None))
+            if self.dice.is_hit(0.7):
+                reader.store_offset(self.pair.primary)
+
+    def _switch_over(self) -> None:
+        self.pair.switch_over()
+        self._reconnect_clients("switchover")
+
+    def _fail_over(self) -> None:
+        """Sometimes the new primary is lost too, before the old one has heard of it."""
+        pair = self.pair
+        pair.standby.catch_up(pair.primary)
+        bindings = ("exchanges", "/", self.name, "bindings", "source")
+        wait_until(lambda: len(pair.standby.get(*bindings) or ()) == len(self.streams))
+        pair.cut(pair.primary)
+        for _ in range(self.dice.pick_one(1, 1, 1, 2)):
+            self._do_work(self.dice.randint(0, 5))
+            pair.fail_over()
+            self._reconnect_clients("failover")
+        self._do_work(self.dice.randint(0, 5))
+        pair.heal()
+        # A late message goes to the primary and back, and after two failovers once more.
+        for _ in range(2):
+            pair.primary.wait_for_streams(pair.standby)
+            pair.standby.wait_for_streams(pair.primary)
+        pair.primary.wait_for_streams(pair.standby)
+
+    def _reconnect_clients(self, promotion: str) -> None:
+        self.promotions.append(promotion)
+        for reader in self.readers:
+            reader.reconnect(self.pair.primary)
+        for producer in self.producers:
+            for cluster in (self.plain, self.pair.primary):
+                producer.publish_last(cluster)

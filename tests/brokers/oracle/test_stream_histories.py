@@ -1,0 +1,22 @@
+"""The test's id is its seed. `pytest -rP` shows the promotions, and the most that one reader repeated."""
+
+import pytest
+
+from tests.brokers.oracle.stream_histories import StreamHistory
+
+QUICK_SEEDS = (0,)
+
+
+@pytest.mark.parametrize(
+    "seed",
+    [*QUICK_SEEDS, *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(1, 20))],
+)
+def test_no_reader_of_a_stream_skips_a_message(plain, pair, seed):
+    history = StreamHistory(seed, plain, pair)
+    history.run()
+    most = max(history.readers, key=lambda reader: reader.count_repeats())
+    print(f"{history.promotions}: {most.count_repeats()} repeated of {len(most.received)}")
+    assert [history.list_skipped(reader) for reader in history.readers] == [[]] * 8
+    if "failover" not in history.promotions:
+        for stream in history.streams:
+            assert stream.read_bodies(pair.primary) == stream.read_bodies(plain)
