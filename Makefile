@@ -8,7 +8,7 @@ WARREN := $(VENV)/bin/warren
 STARTED := $(shell date +%s.%N)
 
 .PHONY: up down status test test-all test-unit test-programs test-tools test-smoke test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
-	test-pulumi test-clouds test-newest-sdk soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-failover-update bench-vhosts lint docs venv lock clean
+	test-pulumi test-clouds test-newest-sdk soak bench bench-replication bench-synchronous bench-converted bench-streams bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-failover-update bench-vhosts lint docs venv lock clean
 
 venv: $(VENV)/.made
 
@@ -80,6 +80,7 @@ test-smoke: venv
 # Histories beside plain RabbitMQ, links through a failover, changes under a ledger, and clients of the deployed configuration.
 test-brokers-quick: venv
 	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes tests/brokers/deployed/test_clients.py \
+		tests/brokers/test_stream_readers.py \
 		--ignore tests/brokers/links/test_links.py
 
 test-brokers: venv ## the plugin and the links in bare brokers on loopback, without Kubernetes
@@ -149,6 +150,9 @@ bench-synchronous: venv ## how long the confirms of synchronous queues wait, and
 
 bench-converted: venv ## a converted queue beside a quorum queue and a classic one, on bare brokers (about 15 minutes)
 	@$(VENV)/bin/python -m benchmarks.converted
+
+bench-streams: venv ## a replicated stream's rate beside that of 0.9.0, on bare brokers (about 5 minutes)
+	@$(VENV)/bin/python -m benchmarks.streams
 
 bench-links: venv ## the cost of links that follow the primary, and their pause at a failover, in a lab of its own
 	@$(VENV)/bin/python -m benchmarks.following_links

@@ -33,6 +33,8 @@ CUT_SECONDS = 25
 """Longer than a lease and an election."""
 ATTEMPT_SECONDS = 0.25
 MAX_LAG_MS = 2000
+PAYMENTS = "payments"
+"""The synchronous queue, and its exchange."""
 
 
 @dataclass(frozen=True)
@@ -49,7 +51,7 @@ class Brokers:
         return f"{self.name}-{number % len(BROKERS)}"
 
 
-def time_first_confirm(parameters: pika.ConnectionParameters) -> float:
+def time_first_confirm(parameters: pika.ConnectionParameters, exchange: str) -> float:
     """Returns the seconds until any new connection gets a confirm; infinity if none does during the cut.
 
     Attempts overlap, so that one which the load balancer leads to the lost broker delays no other.
@@ -64,7 +66,7 @@ def time_first_confirm(parameters: pika.ConnectionParameters) -> float:
         ):
             channel = connection.channel()
             channel.confirm_delivery()
-            channel.basic_publish(EXCHANGE, "a.b", b"", pika.BasicProperties(delivery_mode=2), True)
+            channel.basic_publish(exchange, "a.b", b"", pika.BasicProperties(delivery_mode=2), True)
             confirmed.set()
 
     while time.monotonic() - began < CUT_SECONDS:
@@ -97,25 +99,29 @@ def measure_loss(bed: Testbed, ours: Brokers, plain: Brokers, number: int, *, le
     """Cuts one broker of each cluster off at the same time, and prints what follows."""
     for side in (ours, plain):
         leader = side.pod_name(number if leads else number + 1)
-        take_leadership(side.cluster, side.namespace, leader, VHOST, QUEUE)
+        for queue in (QUEUE, PAYMENTS) if side is ours else (QUEUE,):
+            take_leadership(side.cluster, side.namespace, leader, VHOST, queue)
     standby = LiveRegion(bed.client.outputs, REGIONS[1], bed.directory)
     others = [ours.pod_name(other) for other in BROKERS if other != number]
     before = list_log_lines(ours.cluster, ours.namespace, others, CLOSED)
 
-    def cut_and_connect(side: Brokers) -> float:
+    def cut_and_connect(side: Brokers, exchanges: list[str]) -> list[float]:
         bed.lab.cut_pod(side.region, side.pod_name(number))
-        return time_first_confirm(side.parameters)
+        with ThreadPoolExecutor() as clients:
+            return list(
+                clients.map(lambda one: time_first_confirm(side.parameters, one), exchanges)
+            )
 
     with ThreadPoolExecutor() as pool:
-        confirms = pool.map(cut_and_connect, (ours, plain))
+        confirms = pool.map(cut_and_connect, (ours, plain), ([EXCHANGE, PAYMENTS], [EXCHANGE]))
         lag = time_replica_recovery(standby)
     for side in (ours, plain):
         bed.lab.heal(side.region)
     wait_until_healthy(bed)
-    ours_seconds, plain_seconds = confirms
+    (ours_seconds, synchronous_seconds), (plain_seconds,) = confirms
     print(
         f"broker {number}, {'leader' if leads else 'follower'}: first confirm after {ours_seconds:.1f} s, "
-        f"plain {plain_seconds:.1f} s; lag low from {lag:.1f} s; "
+        f"synchronous {synchronous_seconds:.1f} s, plain {plain_seconds:.1f} s; lag low from {lag:.1f} s; "
         f"{len(list_log_lines(ours.cluster, ours.namespace, others, CLOSED) - before)} closings"
     )
 
@@ -149,6 +155,14 @@ def deploy_clusters(bed: Testbed) -> tuple[Brokers, Brokers]:
     stack = make_stack()
     broker = stack["config"]["warren:broker"]
     broker["resources"]["memory"] = BROKER_MEMORY
+    vhost = stack["config"]["warren:topology"]["vhosts"][VHOST]
+    vhost["exchanges"][PAYMENTS] = {"type": "fanout"}
+    vhost["queues"][PAYMENTS] = {"type": "quorum"}
+    vhost["bindings"].append({"exchange": PAYMENTS, "queue": PAYMENTS})
+    stack["config"]["warren:dr"]["synchronous"] = {
+        "queues": [{"vhost": VHOST, "queues": f"^{PAYMENTS}$"}],
+        "without_standby": "refuse",
+    }
     bed.deploy(stack)
     outputs, primary = bed.client.outputs, REGIONS[0]
     ours, beside = (open_cluster(outputs, name, bed.directory) for name in (primary, "witness"))
