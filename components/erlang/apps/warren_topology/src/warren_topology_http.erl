@@ -149,7 +149,10 @@ retry(Answer, Client, Method, Path, Body, Left) ->
 
 -spec is_retryable(answer()) -> boolean().
 is_retryable({error, _}) -> true;
-is_retryable({Code, _}) -> Code =:= 503 orelse Code =:= 500.
+%% RabbitMQ also answers so if it is asked for the members of a classic queue or a stream.
+is_retryable({503, Body}) ->
+    binary:match(Body, [<<"classic_queue_not_supported">>, <<"not_quorum_queue">>]) =:= nomatch;
+is_retryable({Code, _}) -> Code =:= 500.
 
 -spec request_once(client(), method(), iodata(), binary()) -> answer().
 request_once(#client{base = Base, send = Send}, Method, Path, Body) ->

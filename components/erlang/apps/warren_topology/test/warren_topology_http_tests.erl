@@ -54,3 +54,11 @@ a_list_with_a_name_that_is_not_utf8_is_read_test_() ->
     [?_assertEqual([#{<<"name">> => <<"caf\\xE9">>}], warren_topology_http:read(Client, "/x", none))
      || Json <- [{500, <<>>}, {200, <<"[{">>}],
         {Client, _} <- [warren_topology_fake:client(#{{get, "/x"} => Json, {get_terms, "/x"} => Terms})]].
+
+a_queue_without_members_is_not_asked_for_them_again_test_() ->
+    [fun() ->
+             {Client, Log} = warren_topology_fake:client(#{{get, "/status"} => {503, Body}}),
+             ?assertMatch({503, _}, warren_topology_http:get(Client, "/status")),
+             ?assertMatch([_], warren_topology_fake:asked(Log))
+     end || Body <- [<<"{\"reason\":\"classic_queue_not_supported\"}">>,
+                     <<"{\"reason\":\"not_quorum_queue\"}">>]].
