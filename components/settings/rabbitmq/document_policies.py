@@ -61,6 +61,17 @@ class VhostPolicies:
     shared: dict[str, DocumentPolicy] = field(default_factory=dict[str, DocumentPolicy])
     operator: dict[str, DocumentPolicy] = field(default_factory=dict[str, DocumentPolicy])
 
+    def is_part_of(self, other: VhostPolicies) -> bool:
+        """Returns whether the other vhost has each of these policies, unchanged."""
+        pairs = (
+            (self.own, other.own),
+            (self.shared, other.shared),
+            (self.operator, other.operator),
+        )
+        return all(
+            theirs.get(name) == policy for ours, theirs in pairs for name, policy in ours.items()
+        )
+
     def list_candidates(self, kind: str, name: str) -> Policies:
         """Returns the policies, but not the operator policies, that may apply to an object."""
         own = f"{OWN_POLICY}{name}"
@@ -74,6 +85,13 @@ class VhostPolicies:
             select_definition(self.list_candidates(kind, name), kind, name),
             select_definition(self.operator, kind, name),
         )
+
+    def compute_promise(self, kind: str, name: str) -> dict[str, Any]:
+        """Returns the same, but with a queue's own policy even if RabbitMQ skips it."""
+        own = None if kind == EXCHANGE else self.own.get(f"{OWN_POLICY}{name}")
+        if own is None:
+            return self.compute_definition(kind, name)
+        return merge_operator_policy(own.definition, select_definition(self.operator, kind, name))
 
     def compute_settings(self, queue: _Object) -> dict[str, Any]:
         """Returns the values in effect on a document's queue."""

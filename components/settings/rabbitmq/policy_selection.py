@@ -51,6 +51,9 @@ UNSUPPORTED_KEYS: Mapping[str, frozenset[str]] = {
 }
 """Keys for which RabbitMQ skips a whole policy, by queue type (`capabilities/0`)."""
 
+UNUSED_KEYS = frozenset(("queue-mode", "max-in-memory-length", "max-in-memory-bytes"))
+"""Keys that RabbitMQ 4 accepts, and no longer reads."""
+
 
 class PolicyLike(Protocol):
     """A policy or an operator policy, of the settings or of a definitions document."""

@@ -2,8 +2,8 @@
 
 Both are RabbitMQ definitions documents: the declared one is imported by the region's topology job, the live
 one is the answer to `GET /api/definitions`. An object has drifted if it is declared, and missing or
-different. Undeclared objects are no drift, nor is the absence of those that RabbitMQ deletes by itself
-(`temporary`).
+different, or if a declared setting is not in effect on it (`overridden`). Undeclared objects are no drift,
+nor is the absence of those that RabbitMQ deletes by itself (`transient`).
 
 Only an administrator can read the live ones (`rabbit_mgmt_wm_definitions`, `rabbit_mgmt_wm_users`:
 is_authorized_admin). `status` uses the administrator for these GET requests only, and the monitoring user for
@@ -23,6 +23,7 @@ from warren.clients.stack.region import ADMIN, FENCE_PARAMETER, api_path
 from warren.components.shared.converted_queues import drop_conversion_arguments
 from warren.components.shared.json_types import JsonMapping
 from warren.observe.status import transient
+from warren.observe.status.overridden import find_overridden
 
 Document = Mapping[str, Any]
 
@@ -189,6 +190,10 @@ def find_drift(declared: Document, live: Document) -> list[Drift]:
                 for one in _find_object_drift(kind, item, there.get(_identify_object(kind, item)))
             ]
     drifted = [_add_missing_contents(one, swallowed[mine] if mine else 0) for one, mine in found]
+    drifted += [
+        Drift(section, name, "changed", text)
+        for section, name, text in find_overridden(declared, live)
+    ]
     recorded = {item["name"] for item in live.get("global_parameters") or ()}
     return drifted + [
         Drift("global_parameters", f"global parameter {name}", "missing")

@@ -38,6 +38,7 @@ run(Client, #{<<"id">> := Id} = Owner, Own, Pause) ->
     Applied = maps:with([<<"serial">>, <<"regions">>], maps:get(<<"revision">>, Owner, #{})),
     Record = add_revision(Claim#{known => lists:usort(Now ++ Kept)}, Owner, Applied),
     warren_topology_owners:write(Client, Id, Record),
+    warren_topology_effects:check_document(Client, Own),
     warren_topology_link_states:await_running(Client, Probes, ReadLinks() =/= LinksBefore).
 
 %% Applied: the fields of the last revision that a job has finished here.

@@ -2,7 +2,7 @@
 -module(warren_topology_layout).
 
 -export([read/2, build_layout/2, effective_policy/3, effective_definition/3, own_policy_name/2]).
--export([list_queues/1, normalize_arguments/1]).
+-export([list_queues/1, list_winners/4, normalize_arguments/1, read_type/1, unsupported_keys/1]).
 
 -export_type([layout/0, kind/0, level/0]).
 
@@ -13,6 +13,13 @@
 -type kind() :: queue | exchange.
 %% Policies, or operator policies.
 -type level() :: user | operator.
+
+-define(OF_CLASSIC, [<<"queue-mode">>]).
+-define(OF_QUORUM, [<<"delivery-limit">>, <<"dead-letter-strategy">>, <<"max-in-memory-length">>,
+                    <<"max-in-memory-bytes">>, <<"target-group-size">>]).
+-define(OF_STREAMS, [<<"max-age">>, <<"stream-max-segment-size-bytes">>, <<"initial-cluster-size">>]).
+-define(OF_QUEUES, [<<"expires">>, <<"message-ttl">>, <<"dead-letter-exchange">>,
+                    <<"dead-letter-routing-key">>, <<"max-length">>, <<"overflow">>]).
 
 %% A vhost that does not exist has nothing.
 -spec read(warren_topology_http:client(), binary()) -> layout().
@@ -48,25 +55,43 @@ normalize_arguments(Object) -> Object#{<<"arguments">> => #{}}.
 -spec own_policy_name(kind(), binary()) -> binary().
 own_policy_name(Kind, Name) -> <<"warren.", (atom_to_binary(Kind))/binary, ".", Name/binary>>.
 
-%% The policy in force, as rabbit_policy selects it. RabbitMQ skips one with a key that the queue's type does
-%% not know, so the name that it reports counts, but not against the object's own policy: the report is
-%% seconds old, and absent without statistics.
+%% The policy in force. Of several of one priority RabbitMQ applies any, so the name that it reports counts.
 -spec effective_policy(layout(), level(), {kind(), binary()}) -> object() | none.
-effective_policy(Layout, Level, {Kind, Name}) ->
+effective_policy(Layout, Level, {Kind, Name} = Subject) ->
     Object = maps:get(Name, maps:get(Kind, Layout), #{}),
     Own = own_policy_name(Kind, Name),
     Reported = maps:get(case Level of user -> <<"policy">>; operator -> <<"operator_policy">> end,
                         Object, none),
-    Matching = [{{PolicyName =:= Own orelse PolicyName =:= Reported, Priority, PolicyName =:= Own}, Policy}
-                || #{<<"name">> := PolicyName, <<"priority">> := Priority, <<"pattern">> := Pattern,
-                     <<"apply-to">> := To} = Policy <- maps:get(Level, Layout),
-                   is_applicable(To, Kind, maps:get(<<"type">>, Object, <<>>)),
-                   is_candidate(PolicyName, Own),
-                   re:run(Name, Pattern, [{capture, none}]) =:= match],
-    case Matching of
+    case [{{PolicyName =:= Own, PolicyName =:= Reported}, Policy}
+          || #{<<"name">> := PolicyName} = Policy
+                 <- list_winners(Layout, Level, Subject, read_type(Object))] of
         [] -> none;
-        _ -> element(2, lists:max(Matching))
+        Winners -> element(2, lists:max(Winners))
     end.
+
+%% The type of a live or a declared object.
+-spec read_type(object()) -> binary().
+read_type(#{<<"arguments">> := #{<<"x-queue-type">> := Type}}) -> Type;
+read_type(Object) -> maps:get(<<"type">>, Object, <<>>).
+
+%% Returns the applicable policies of the highest priority, as `policy_selection.py` does. Type: a queue's.
+-spec list_winners(layout(), level(), {kind(), binary()}, Type :: binary()) -> [object()].
+list_winners(Layout, Level, {Kind, Name}, Type) ->
+    Own = own_policy_name(Kind, Name),
+    Matching = [{Priority, Policy}
+                || #{<<"name">> := PolicyName, <<"priority">> := Priority, <<"pattern">> := Pattern,
+                     <<"apply-to">> := To, <<"definition">> := Keys} = Policy <- maps:get(Level, Layout),
+                   is_candidate(PolicyName, Own), is_applicable(To, Kind, Type),
+                   Keys =:= [] orelse maps:with(unsupported_keys(Type), Keys) =:= #{},
+                   re:run(Name, Pattern, [{capture, none}]) =:= match],
+    [Policy || {Priority, Policy} <- Matching, Priority =:= element(1, lists:max(Matching))].
+
+%% The keys for which RabbitMQ skips a whole policy, as far as RabbitMQ 4 takes them in a policy.
+-spec unsupported_keys(Type :: binary()) -> [binary()].
+unsupported_keys(<<"classic">>) -> ?OF_QUORUM ++ ?OF_STREAMS;
+unsupported_keys(<<"quorum">>) -> ?OF_CLASSIC ++ ?OF_STREAMS;
+unsupported_keys(<<"stream">>) -> ?OF_CLASSIC ++ ?OF_QUORUM ++ ?OF_QUEUES;
+unsupported_keys(_) -> [].
 
 %% A vhost may have a thousand policies of other queues, whose patterns need not be tried.
 -spec is_candidate(binary(), binary()) -> boolean().

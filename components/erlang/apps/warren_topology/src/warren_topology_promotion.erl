@@ -7,7 +7,7 @@
 %% vhosts and links there. applied: the last epoch at which an update has done so in this region as primary.
 -module(warren_topology_promotion).
 
--export([announce/2, complete/2, is_pending/1]).
+-export([announce/2, complete/2, is_pending/1, is_urgent/1]).
 
 -type client() :: warren_topology_http:client().
 -type fields() :: #{binary() => json:decode_value()}.
@@ -30,6 +30,15 @@ announce(Client, Document) ->
 is_pending(Client) ->
     case {read(Client), read_parameter(Client, "warren_role")} of
         {#{<<"pending">> := Epoch}, #{<<"epoch">> := Epoch}} -> true;
+        _ -> false
+    end.
+
+%% Says whether an update promotes a region, or a region is lost.
+-spec is_urgent(client()) -> boolean().
+is_urgent(Client) ->
+    case {read(Client), read_parameter(Client, "warren_fence")} of
+        {#{<<"pending">> := Epoch}, _} when is_integer(Epoch) -> true;
+        {_, #{<<"lost">> := [_ | _]}} -> true;
         _ -> false
     end.
 

@@ -62,7 +62,8 @@ apply_cluster_document(Client, Whole, Body, Pause) ->
     KeptNow = #{Path => warren_topology_kept:encode_reason(Reason) || {_, Path} := Reason <- Reasons},
     warren_topology_kept:write(Client, KeptBefore, KeptNow),
     warren_topology_declared:write(Client, Now ++ Kept),
-    warren_topology_revision:finish_update(Client, Revision, Begun, Kept).
+    warren_topology_revision:finish_update(Client, Revision, Begun, Kept),
+    warren_topology_effects:check_document(Client, Document).
 
 -spec list_abandoned(warren_topology_http:client(), warren_topology_document:document()) ->
           [warren_topology_unfetched:queue()].

@@ -20,9 +20,13 @@ the_highest_priority_for_the_queues_type_applies_test_() ->
      || {To, Name} <- [{queues, high}, {quorum_queues, high}, {classic_queues, low}, {streams, low},
                        {exchanges, low}]].
 
-the_brokers_report_counts_but_not_against_the_own_policy_test_() ->
-    Policies = [policy(low, 1, all), policy(high, 2, all)],
+a_policy_with_a_key_of_another_queue_type_is_skipped_test() ->
+    Retention = (policy(high, 2, all))#{<<"definition">> := json(#{'max-age' => '1D'})},
+    ?assertEqual(low, in_force(#{}, [policy(low, 1, all), Retention])).
+
+the_brokers_report_decides_a_tie_but_not_against_the_own_policy_test_() ->
+    Policies = [policy(low, 1, all), policy(other, 1, all)],
     [?_assertEqual(low, in_force(#{policy => low}, Policies)),
      ?_assertEqual('warren.queue.q',
-                   in_force(#{policy => low}, [policy('warren.queue.q', 100, queues) | Policies])),
+                   in_force(#{policy => low}, [policy('warren.queue.q', 1, queues) | Policies])),
      ?_assertEqual(none, in_force(#{policy => low}, []))].

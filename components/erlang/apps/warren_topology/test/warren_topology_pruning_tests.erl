@@ -7,7 +7,7 @@
         [queue/1, queue/2, exchange/2, binding/3, policy/4, operator_policy/3, json/1]).
 
 -define(V, <<"v">>).
--define(DEAD, #{'dead-letter-exchange' => dlx, 'dead-letter-strategy' => 'at-least-once'}).
+-define(DEAD, #{'dead-letter-exchange' => dlx, overflow => 'reject-publish'}).
 
 %% What stays: the vhost, and a queue behind the exchange `in`.
 document(More) ->

@@ -9,7 +9,8 @@
 document(Type, Bindings) -> json(#{exchanges => [exchange(ring, Type)], bindings => Bindings}).
 
 client(Live) ->
-    element(1, warren_topology_fake:client(#{{get, ?BINDINGS} => {200, iolist_to_binary(json:encode(Live))}})).
+    Answer = {200, iolist_to_binary(json:encode(Live))},
+    element(1, warren_topology_fake:client(#{{get, ?BINDINGS} => Answer})).
 
 items(Bindings) -> warren_topology_document:list_items(#{<<"bindings">> => Bindings}).
 
