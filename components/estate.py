@@ -143,7 +143,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         refuse_arguments("Estate", name, taken)
         check_sample_values("Estate", name, arguments)
         args = replace(args, settings=check_outside_links(args.context, args.settings))
-        check_stack_topology(args.context, args.settings)
+        check_stack_topology(args.context, args.settings, declared_by)
         refuse_large(args.context, args.settings)
 
         self._args = args

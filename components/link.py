@@ -41,6 +41,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY, enumerate_links
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.rules.link_losses import describe_link_losses
 from warren.components.settings.validation.model import Loc, Model
 from warren.components.shared.inputs import as_input
 from warren.components.shared.link_monitoring import WatchedLink
@@ -127,6 +128,7 @@ class Link(pulumi.ComponentResource):
         get_declarations().links += zip(self._watched, links, strict=True)
         self._create_pairs(identity.name, declared.kind, pairs, admissions)
         self._warn_of_fixed_source()
+        self._warn_of_losses(links, by_region)
         self._finish_component(identity, clusters, pairs[0].user)
 
     def _create_pairs(
@@ -256,6 +258,18 @@ class Link(pulumi.ComponentResource):
             OwnedDefinitions(
                 f"{name}-notice-{primary.region}", args, primary.as_reference.build_options(self)
             )
+
+    def _warn_of_losses(
+        self, links: Sequence[LinkBase], clusters: Mapping[str, RegionResources]
+    ) -> None:
+        brokers = {name: cluster.facts.broker for name, cluster in clusters.items()}
+        warnings = (
+            text
+            for link in links
+            for text in describe_link_losses(link, self._vhost.topology, brokers)
+        )
+        for text in dict.fromkeys(warnings):
+            pulumi.log.warn(text, self)
 
     def _warn_of_fixed_source(self) -> None:
         source = self._source

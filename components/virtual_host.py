@@ -7,7 +7,6 @@ from typing import ClassVar, Unpack
 
 import pulumi
 
-from warren.components.guards.in_effect import check_vhost_topology
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.rabbitmq.cluster_reference import ClusterReference
@@ -34,6 +33,7 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
 
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
+        RefusedError: RabbitMQ would ignore a declaration that is not deployed yet.
     """
 
     _ARGUMENTS: ClassVar[type[Model]] = VirtualHostArguments
@@ -66,7 +66,7 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
         identity = claim_identity(_TYPE, name, opts, ("warren:topology:Users", ""))
         lenders = {user: _find_definitions(vhost) for user, vhost in (users_from or {}).items()}
         definitions = VhostDefinitions(identity, clusters, arguments, passwords or {}, lenders)
-        check_vhost_topology(identity.name, definitions.topology, definitions.clusters)
+        definitions.check_effects()
         self._internals = definitions
 
         if lent := definitions.list_lenders_parts():

@@ -27,6 +27,7 @@ from warren.components.settings.rules.private_networks import (
     is_reached_privately,
     list_public_egress_warnings,
 )
+from warren.components.settings.rules.standby_limits import list_standby_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.rules.tested_series import list_series_warnings
 from warren.components.shared.argument_names import Wording, use_wording
@@ -142,6 +143,7 @@ class Member:
             _warn(list_automatic_failover_warnings, settings)
             _warn(list_window_warnings, settings)
             _warn(list_series_warnings, settings)
+            _warn(list_standby_warnings, settings)
             local = settings.regions.keys() - self._peers.keys()
             _warn(partial(list_public_egress_warnings, regions=local), settings)
             get_claims().call_at_end(lambda: _warn_of_synchronous_queues(cluster))

@@ -11,6 +11,7 @@ import pulumi
 
 from warren.components.failover.group import FailoverGroup
 from warren.components.failover.omitted_standbys import OmittedMembers, warn_of_omitted_regions
+from warren.components.guards.in_effect import check_vhost_topology
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import (
     ClusterFacts,
@@ -110,6 +111,12 @@ class VhostDefinitions:
         self._passwords = check_passwords(
             "VirtualHost", identity.given_name, passwords, users, list_brokers(clusters)
         )
+
+    def check_effects(self) -> None:
+        """Refuses a new declaration that RabbitMQ would ignore, and announces new limits."""
+        known = {name: region.facts.broker for name, region in self.regions.items()}
+        brokers = {name: known.get(name) for name in self.clusters}
+        check_vhost_topology(self._identity.name, self.topology, brokers, self._parser.wording)
 
     def describe_inputs(self) -> dict[str, Any]:
         """The definitions are secret, so a preview shows what they are made from."""

@@ -17,6 +17,10 @@ from warren.components.settings.rules.converted_queues import list_quorum_defaul
 from warren.components.settings.rules.copies_hooks import import_copies_settings
 from warren.components.settings.rules.dns_names import list_name_server_warnings
 from warren.components.settings.rules.external_warnings import list_external_warnings
+from warren.components.settings.rules.link_losses import (
+    list_link_loss_warnings,
+    list_local_shovel_warnings,
+)
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.monitoring import list_monitoring_warnings
 from warren.components.settings.rules.primary_links import list_failover_warnings
@@ -28,6 +32,7 @@ from warren.components.settings.rules.restrictions import (
     list_restriction_warnings,
     list_user_warnings,
 )
+from warren.components.settings.rules.standby_limits import list_standby_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.rules.tested_series import list_series_warnings
 from warren.components.settings.validation.model import (
@@ -46,6 +51,9 @@ def list_warnings(settings: Settings) -> list[str]:
         *dict.fromkeys(list_failover_warnings(settings)),
         *list_automatic_failover_warnings(settings),
         *list_synchronous_warnings(settings),
+        *list_standby_warnings(settings),
+        *dict.fromkeys(list_link_loss_warnings(settings)),
+        *list_local_shovel_warnings(settings.topology),
         *list_series_warnings(settings),
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
@@ -82,6 +90,7 @@ def list_topology_warnings(topology: Topology) -> list[str]:
         *list_user_warnings(topology.users),
         *format_warnings(("topology",), find_idle_producers(topology)),
         *_list_binding_warnings(topology),
+        *list_local_shovel_warnings(topology),
     ]
 
 

@@ -141,13 +141,14 @@ def topology_in_region(topology: Topology, region: str) -> Topology:
     return topology.model_copy(
         update={
             "vhosts": {
-                name: _vhost_in_region(vhost, region) for name, vhost in topology.vhosts.items()
+                name: vhost_in_region(vhost, region) for name, vhost in topology.vhosts.items()
             }
         }
     )
 
 
-def _vhost_in_region(vhost: Vhost, region: str) -> Vhost:
+def vhost_in_region(vhost: Vhost, region: str) -> Vhost:
+    """Returns the vhost with only the objects that a region has."""
     sections = {
         section: {
             name: item

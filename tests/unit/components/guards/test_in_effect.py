@@ -12,6 +12,8 @@ from tests.support.vhost_programs import (
     write_program,
 )
 from tests.unit.components.guards.updates import deploy
+from warren.components.settings import parse
+from warren.components.settings.rules.warnings import list_warnings
 
 in_both_forms = pytest.mark.parametrize("form", FORMS)
 
@@ -58,3 +60,78 @@ def test_a_catch_all_policy_for_each_queue_type_is_accepted():
     }
     assert declared["warren.queue.work"]["delivery-limit"] == 5
     assert declared["warren.queue.log"] == {"max-age": "7D", "max-length-bytes": 10**6}
+
+
+AT_LEAST_ONCE = LIMITED | {
+    "policies": {
+        "safe": define_policy({"dead-letter-strategy": "at-least-once"}, apply_to="quorum_queues")
+    }
+}
+
+
+@in_both_forms
+def test_what_rabbitmq_would_ignore_is_refused_with_its_key(form):
+    with pytest.raises(Exception, match="Nothing was changed") as refusal:
+        deploy(write_program(form, LIMITED), write_program(form, AT_LEAST_ONCE))
+    start = "VirtualHost('shop'): " if form == "components" else "topology.vhosts.shop."
+    assert f"{start}policies.safe.definition.dead-letter-strategy: " in str(refusal.value)
+
+
+@in_both_forms
+def test_a_deployed_one_is_warned_of_and_blocks_no_other_change(form):
+    deployed = deploy_by_release(MERGING_RELEASE, write_program(form, AT_LEAST_ONCE))
+    grown = AT_LEAST_ONCE | {"queues": LIMITED["queues"] | {"new": {}}}
+    update = deployed.prepare_next().run(write_program(form, grown))
+    assert [text for text in update.warnings if "falls back to at-most-once for 'work'" in text]
+
+
+_LINKED = """
+ca, dr = mq.CertificateAuthority("ca"), mq.Failover(primary="east", standby=["west"], epoch=1)
+large = dict(max_message_size=2**27, consumer_timeout=21_600_000)
+east = cluster("east", on("east"), authority=ca, failover=dr, configuration=large, plugins=["rabbitmq_mqtt"])
+west = cluster("west", on("west"), authority=ca, failover=dr)
+asia = cluster("asia", on("asia"), authority=ca)
+queues = dict(outbox=dict(delivery_limit=3), inbox={})
+shop = mq.VirtualHost("shop", clusters=[east, west, asia], queues=queues)
+mq.ShovelLink(
+    "out", source=dr, target=asia, vhost=shop, mode="move", source_queue="outbox", destination_queue="inbox"
+)
+"""
+_UNEQUAL = (
+    "'asia' takes messages of up to 16777216 bytes and 'east' of up to 134217728",
+    "the delivery limit in effect on 'outbox' is 3",
+    "configuration.max_message_size: 16777216 is less than the 134217728 of the primary 'east'",
+    "configuration.consumer_timeout: 1800000 is less than the 21600000 of the primary 'east'",
+    "plugins: lacks rabbitmq_mqtt of the primary 'east'",
+)
+
+
+def test_components_warn_of_a_standby_and_a_link_that_take_less():
+    warnings = deploy(_LINKED).warnings
+    assert [sum(part in text for text in warnings) for part in _UNEQUAL] == [1] * 5, warnings
+
+
+def test_a_stack_file_warns_of_a_standby_and_a_link_that_take_less():
+    regions = {
+        name: {"cloud": "existing", "context": name, "egress": [f"192.0.2.{number}/32"]}
+        for number, name in enumerate(("east", "west", "asia"), 1)
+    }
+    large = {"max_message_size": 2**27, "consumer_timeout": 21_600_000}
+    regions["east"]["broker"] = {"configuration": large, "plugins": ["rabbitmq_mqtt"]}
+    ends = {"source": {"queue": "outbox"}, "destination": {"queue": "inbox"}}
+    values = {
+        "domain": "rabbit.test",
+        "regions": regions,
+        "broker": {"service": {"allowed_sources": ["203.0.113.0/24"]}},
+        "dr": {"primary": "east", "standby": ["west"], "shape": "active-passive"},
+        "links": [
+            {"kind": "shovel", "name": "out", "mode": "move", "from": "primary", "to": "asia"}
+            | ends
+        ],
+        "topology": {
+            "vhosts": {"/": {"queues": {"outbox": {"delivery_limit": 3}, "inbox": {}}}},
+            "users": {},
+        },
+    }
+    warnings = list_warnings(parse(values))
+    assert [sum(part in text for text in warnings) for part in _UNEQUAL] == [1] * 5, warnings
