@@ -35,6 +35,7 @@ from warren.setup.importing.conversion_cost import describe_conversion_cost
 from warren.setup.importing.invalid_settings import drop_invalid_settings
 from warren.setup.importing.logins import PRIVATE_RANGES
 from warren.setup.importing.notes import Notes
+from warren.setup.importing.policy_effects import note_ignored_declarations
 from warren.setup.importing.queues import MASTER_LOCATOR, RELAXED_REDECLARATION_KEY
 from warren.setup.importing.series_defaults import drop_global_qos_permit, keep_old_defaults
 from warren.setup.importing.source import ImportSource
@@ -112,6 +113,7 @@ def convert_to_stack(
             "Kubernetes cluster, write another warren:namespace before the first `up`",
         )
     shovel_safety.note_unread_destinations(final, notes)
+    note_ignored_declarations(final, notes)
     outcome = "standby copies too" if final.dr.replicates_queues else "queues are not replicated"
     for obstacle in obstacles:
         notes.add_change(("dr",), f"{outcome}: {obstacle}")

@@ -15,6 +15,7 @@ from warren.setup.importing.external_clusters import ExternalClusters
 from warren.setup.importing.known_keys import is_empty, note_replaced_values
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.policies import convert_policies
+from warren.setup.importing.policy_effects import keep_effective_policies
 from warren.setup.importing.queues import choose_queue_defaults, convert_queues
 from warren.setup.importing.references import declare_missing_exchanges
 from warren.setup.importing.upstream_sets import UPSTREAM_SET, UpstreamSets
@@ -44,6 +45,9 @@ _VHOST_LIMITS = ("max-connections", "max-queues")
 
 _OWN_PARAMETERS = ("cluster_name", "internal_cluster_id", "cluster_tags", "warren_fence")
 """Global parameters that each cluster makes for itself."""
+
+_TWIN = "x-warren-twin"
+"""Marks the second binding by which the topology job has mended a ring (`warren_topology_rings.erl`)."""
 
 
 def section_items(document: Mapping[str, Any], section: str) -> Iterator[JsonObject]:
@@ -103,7 +107,9 @@ def convert_topology(
         if queues:
             vhost["queues"] = queues
         if bindings := [
-            _convert_binding(item) for item in sections["bindings"] if not _is_implicit(item, notes)
+            _convert_binding(item)
+            for item in sections["bindings"]
+            if not _is_implicit(item, notes) and _TWIN not in (item.get("arguments") or ())
         ]:
             vhost["bindings"] = bindings
         if old.startswith("3."):
@@ -118,6 +124,8 @@ def convert_topology(
                 given, sections["parameters"], converted, loc, queues, notes, has_plugin=has_plugin
             )
         )
+        exported = {**sections, "policies": given}
+        keep_effective_policies(exported, vhost, loc, notes, is_from_3=old.startswith("3."))
         _note_unsupported_parameters(sections["parameters"], name, notes)
     for name, vhost in vhosts.items():
         _add_vhost_limits(name, vhost, by_vhost["parameters"].get(name, []), notes)

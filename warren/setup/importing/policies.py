@@ -29,6 +29,7 @@ from warren.components.settings.rabbitmq.patterns import (
     matches_pattern,
     validate_match_time,
 )
+from warren.components.settings.rabbitmq.policy_selection import list_unsupported_keys
 from warren.components.settings.validation.model import Loc
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.users import exclude_link_queues
@@ -86,7 +87,7 @@ def find_classic_policy_keys(
 ) -> dict[str, dict[str, Any]]:
     """Returns by queue the keys of the exported policy and operator policy that apply if it is classic."""
     user_keys = _find_classic_definitions(policies, queues)
-    operator_keys = _find_classic_definitions(_list_operator_policies(parameters), queues)
+    operator_keys = _find_classic_definitions(list_operator_policies(parameters), queues)
     return {
         queue: user_keys.get(queue, {}) | operator_keys.get(queue, {})
         for queue in user_keys | operator_keys
@@ -120,7 +121,8 @@ def convert_policies(
     return {key: value for key, value in settings.items() if value}
 
 
-def _list_operator_policies(parameters: Sequence[_Exported]) -> list[_Exported]:
+def list_operator_policies(parameters: Sequence[_Exported]) -> list[_Exported]:
+    """Returns the operator policies among runtime parameters, in the form of policies."""
     return [
         {**parameter["value"], "name": parameter["name"]}
         for parameter in parameters
@@ -149,6 +151,7 @@ def _find_classic_definitions(
         queue: policy["definition"]
         for policy in map(_read_policy, _sort_by_priority(policies))
         if policy["apply_to"] in _APPLY_TO_CLASSIC
+        and not list_unsupported_keys(policy["definition"], "classic")
         for queue in find_matching_names(policy["pattern"], queues)
     }
 
@@ -178,7 +181,7 @@ def _convert_operator_policies(
     parameters: Sequence[_Exported], queues: _Queues, loc: Loc, notes: Notes
 ) -> dict[str, _Policy]:
     policies: dict[str, _Policy] = {}
-    for exported in _list_operator_policies(parameters):
+    for exported in list_operator_policies(parameters):
         policy_loc = (*loc, exported["name"])
         policy = _convert_policy(exported, policy_loc, notes)
         if not policy["definition"]:
@@ -191,7 +194,7 @@ def _convert_operator_policies(
         if find_matching_names(policy["pattern"], LINK_OBJECT_EXAMPLES):
             policy["pattern"] = exclude_link_queues(policy["pattern"])
             notes.add_change(policy_loc, "a narrower pattern, without the queues of links")
-    _renumber_priorities(policies, (), loc, notes)
+    _renumber_priorities(policies, queues.names, loc, notes)
     return policies
 
 
@@ -223,7 +226,7 @@ def _convert_user_policies(
         if policy["apply_to"] == "quorum_queues":
             policy["definition"]["delivery-limit"] = -1
         elif policy["apply_to"] in _APPLY_TO_CLASSIC:
-            copy_name = f"{name} (quorum)"
+            copy_name = name_quorum_copy(name)
             policies[copy_name] = _copy_for_quorum_queues(policy, (*loc, copy_name), notes)
     if queues.converted:
         policies = {NO_DELIVERY_LIMIT_POLICY: _build_catch_all_policy(policies), **policies}
@@ -234,6 +237,11 @@ def _convert_user_policies(
         )
     _renumber_priorities(policies, queues.names, loc, notes)
     return policies
+
+
+def name_quorum_copy(policy: str) -> str:
+    """Returns the name of a policy's copy for quorum queues."""
+    return f"{policy} (quorum)"
 
 
 def _is_for_converted_queues(policy: _Policy, queues: _Queues) -> bool:
