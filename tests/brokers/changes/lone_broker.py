@@ -38,6 +38,10 @@ def run_lone_broker(directory: Path) -> Generator[Cluster]:
     with contextlib.closing(Cluster("asia", directory, plain=True)) as cluster:
         configure_job(cluster, Authority())
         cluster.broker.plugins += [f"rabbitmq_{name}_exchange" for name in _PLUGINS]
+        cluster.broker.environment["RABBITMQ_SERVER_START_ARGS"] = (
+            "-rabbit stream_tick_interval 500"
+        )
+        cluster.broker.settings["log.console.level"] = "warning"
         cluster.start()
         cluster.wait_until_started()
         cluster.put("users", "admin", password="admin", tags="administrator")
