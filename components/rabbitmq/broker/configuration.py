@@ -105,7 +105,9 @@ def _build_conf_keys(
     keys: dict[str, str] = {
         "cluster_name": cluster_name,
         "cluster_formation.peer_discovery_backend": "k8s",
-        "cluster_formation.target_cluster_size_hint": str(broker.replicas),
+        # With fewer members than this, RabbitMQ imports no queue and no binding, and says so only in its log.
+        # Brokers do not restart when five become three.
+        "cluster_formation.target_cluster_size_hint": str(min(broker.replicas, QUORUM_GROUP_SIZE)),
         "queue_leader_locator": locator,
         # MQTT gives the node's default to the exclusive queue of a clean session, which can't be a quorum
         # queue (`rabbit_mqtt_processor:queue_type/3`). Each declared vhost has a default of its own.

@@ -16,11 +16,10 @@ from warren.components.rabbitmq.broker.names import (
     SERIES_ANNOTATION,
     STORAGE_ANNOTATION,
 )
-from warren.components.settings.models.broker.broker import QUORUM_GROUP_SIZE, Broker
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.shared.names.cluster import CLUSTER_DOMAIN_ANNOTATION, DEFAULT_CLUSTER_DOMAIN
 from warren.components.shared.update_strategy import STRATEGY_ANNOTATION
 
-_SIZE_HINT = "cluster_formation.target_cluster_size_hint = {}\n"
 _LOCATOR = "queue_leader_locator = {}\n"
 
 
@@ -28,11 +27,7 @@ def compute_config_checksum(
     settings: Broker, files: Mapping[str, str], secret: pulumi.Output[str]
 ) -> pulumi.Output[str]:
     """Returns a digest of what brokers read at their start. It is not secret, and reveals no secret."""
-    # The hint matters only while a cluster forms, so scaling needs no restart.
-    conf = files["rabbitmq.conf"].replace(
-        _SIZE_HINT.format(settings.replicas),
-        _SIZE_HINT.format(min(settings.replicas, QUORUM_GROUP_SIZE)),
-    )
+    conf = files["rabbitmq.conf"]
     # The default locator matters only for new queues, so it waits for the next restart. One that the stack
     # sets takes effect at once.
     if settings.configuration.queue_leader_locator is None:
