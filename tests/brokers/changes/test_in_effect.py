@@ -36,6 +36,9 @@ _READ_UNSUPPORTED = """
 Module = binary_to_atom(<<"rabbit_", Kind/binary, "_queue">>),
 [maps:get(unsupported_policies, Module:capabilities()), warren_topology_layout:unsupported_keys(Kind)]
 """
+_SET_SIZE_HINT = (
+    "application:set_env(rabbit, cluster_formation, [{target_cluster_size_hint, Members}])"
+)
 
 
 def build_document(**vhosts):
@@ -150,3 +153,19 @@ def test_job_and_status_report_a_queues_own_policy_that_rabbitmq_skips(broker):
         apply_document(broker, document)
     (drift,) = list_drift(broker, document)
     assert drift.endswith("is declared and not in effect, since RabbitMQ applies no policy")
+
+
+def test_the_job_removes_no_binding_whose_successor_rabbitmq_has_skipped(broker):
+    def bind(key):
+        binding = {"exchange": "amq.direct", "queue": "work", "routing_key": key}
+        return build_document(shop={"queues": {"work": {}}, "bindings": [binding]})
+
+    apply_document(broker, bind("old"))
+    broker.evaluate(_SET_SIZE_HINT, Members=3)
+    try:
+        with pytest.raises(ErlangError, match=r"the binding of work .* was not created"):
+            apply_document(broker, bind("new"))
+    finally:
+        broker.evaluate(_SET_SIZE_HINT, Members=1)
+    (kept,) = broker.get("exchanges", "shop", "amq.direct", "bindings", "source")
+    assert kept["routing_key"] == "old"

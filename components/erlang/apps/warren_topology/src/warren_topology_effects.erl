@@ -4,7 +4,7 @@
 %% skip it, or apply one that somebody else has made. `warren/observe/status/overridden.py` finds the same.
 -module(warren_topology_effects).
 
--export([check_document/2, describe_differences/2]).
+-export([check_bindings/2, check_document/2, describe_differences/2]).
 
 -import(warren_topology_document, [api_path/1, section/2]).
 
@@ -22,20 +22,61 @@
 %% Differences that a failure names.
 -define(SHOWN, 5).
 
-%% Nothing may keep a new primary closed, so during a promotion or an outage a difference is only noted.
+%% RabbitMQ imports no queue and no binding while its cluster has fewer members than
+%% `target_cluster_size_hint`, which a broker reads when it starts.
+-define(NOT_CREATED, "was not created. If the region has fewer brokers than when they started, run `warren "
+                     "restart`; otherwise the broker's log says why. Then run up again.").
+
+%% Fails if a declared binding is missing. That has to be known before the bindings that it replaces go.
+-spec check_bindings(client(), document()) -> ok.
+check_bindings(Client, Document) ->
+    Transient = [{Vhost, Name} || Section <- [<<"queues">>, <<"exchanges">>],
+                                  #{<<"vhost">> := Vhost, <<"name">> := Name} = One
+                                      <- section(Section, Document),
+                                  is_transient(warren_topology_layout:normalize_arguments(One), #{})],
+    Lasting = [Binding || #{<<"vhost">> := Vhost, <<"source">> := From, <<"destination">> := To} = Binding
+                              <- section(<<"bindings">>, Document),
+                          not lists:member({Vhost, From}, Transient),
+                          not lists:member({Vhost, To}, Transient)],
+    report(Client, await_agreement(Client, fun() -> describe_missing_bindings(Client, Lasting) end, ?LOOKS)).
+
+-spec describe_missing_bindings(client(), [object()]) -> [unicode:chardata()].
+describe_missing_bindings(Client, Bindings) ->
+    Live = [warren_topology_layout:normalize_arguments(Binding)
+            || Vhost <- lists:usort([Vhost || #{<<"vhost">> := Vhost} <- Bindings]),
+               Binding <- warren_topology_http:read(Client, api_path(["bindings", Vhost]), [])],
+    [Declared, Found] = [warren_topology_document:list_items(#{<<"bindings">> => All})
+                         || All <- [Bindings, Live]],
+    [io_lib:format("the binding of ~ts to exchange ~ts in vhost ~ts ~s", [To, From, Vhost, ?NOT_CREATED])
+     || Item <- Declared -- Found, [Vhost, From, To] <- [warren_topology_document:path_parts(Item)]].
+
+%% Fails if a declared queue or exchange is missing, or lacks a declared setting.
 -spec check_document(client(), document()) -> ok.
 check_document(Client, Document) ->
     Vhosts = lists:usort([Vhost || Section <- [<<"queues">>, <<"exchanges">>],
                                    #{<<"vhost">> := Vhost} <- section(Section, Document)]),
     Layouts = [build_declared_layout(Vhost, Document) || Vhost <- Vhosts],
-    case lists:append([await_effects(Client, Layout, ?LOOKS) || Layout <- Layouts]) of
-        [] -> ok;
-        Differences ->
-            Text = summarize(Differences),
-            case warren_topology_promotion:is_urgent(Client) of
-                true -> warren_topology_log:note("NOTE: ~ts", [Text]);
-                false -> warren_topology_log:fail("~ts", [Text])
-            end
+    Compare = fun() -> [Text || #{vhost := Vhost} = Declared <- Layouts,
+                                Text <- describe_differences(Declared, read_live_layout(Client, Vhost))]
+              end,
+    report(Client, await_agreement(Client, Compare, ?LOOKS)).
+
+-spec await_agreement(client(), fun(() -> [Difference]), pos_integer()) -> [Difference].
+await_agreement(Client, Compare, Looks) ->
+    case Compare() of
+        [_ | _] when Looks > 1 ->
+            warren_topology_http:pause(Client),
+            await_agreement(Client, Compare, Looks - 1);
+        Differences -> Differences
+    end.
+
+%% Nothing may keep a new primary closed, so during a promotion or an outage a difference is only noted.
+-spec report(client(), [unicode:chardata()]) -> ok.
+report(_, []) -> ok;
+report(Client, Differences) ->
+    case warren_topology_promotion:is_urgent(Client) of
+        true -> warren_topology_log:note("NOTE: ~ts", [summarize(Differences)]);
+        false -> warren_topology_log:fail("~ts", [summarize(Differences)])
     end.
 
 -spec summarize([unicode:chardata()]) -> unicode:chardata().
@@ -55,18 +96,14 @@ build_declared_layout(Vhost, Document) ->
       Vhost, #{"queues" => Select(<<"queues">>), "exchanges" => Select(<<"exchanges">>),
                "policies" => Select(<<"policies">>), "operator-policies" => Operators}).
 
--spec await_effects(client(), layout(), pos_integer()) -> [unicode:chardata()].
-await_effects(Client, #{vhost := Vhost} = Declared, Looks) ->
-    %% Without statistics, which are seconds old, RabbitMQ reports the policies in the objects' records.
-    Lists = #{Section => warren_topology_http:read(Client, [api_path([Section, Vhost]), Query], [])
-              || {Section, Query} <- [{"queues", "?disable_stats=true"}, {"exchanges", "?disable_stats=true"},
-                                      {"policies", ""}, {"operator-policies", ""}]},
-    case describe_differences(Declared, warren_topology_layout:build_layout(Vhost, Lists)) of
-        [_ | _] when Looks > 1 ->
-            warren_topology_http:pause(Client),
-            await_effects(Client, Declared, Looks - 1);
-        Differences -> Differences
-    end.
+%% Without statistics, which are seconds old, RabbitMQ reports the policies in the objects' records.
+-spec read_live_layout(client(), binary()) -> layout().
+read_live_layout(Client, Vhost) ->
+    warren_topology_layout:build_layout(
+      Vhost,
+      #{Section => warren_topology_http:read(Client, [api_path([Section, Vhost]), Query], [])
+        || {Section, Query} <- [{"queues", "?disable_stats=true"}, {"exchanges", "?disable_stats=true"},
+                                {"policies", ""}, {"operator-policies", ""}]}).
 
 %% Returns a text with the remedy for each declared object that lacks a declared setting. Pure.
 -spec describe_differences(Declared :: layout(), Live :: layout()) -> [unicode:chardata()].
@@ -102,7 +139,7 @@ compare_object(Declared, Live, {Kind, Name} = Subject) ->
         #{} ->
             case is_transient(Object, maps:merge(Keys, Bounds)) of
                 true -> [];
-                false -> ["was not created. The broker's log says why: mend that, and run up again."]
+                false -> [?NOT_CREATED]
             end
     end.
 

@@ -113,8 +113,18 @@ matches_existing_queue(#{<<"vhost">> := Vhost, <<"pattern">> := Pattern}, Queues
     lists:any(fun(Queue) -> re:run(Queue, Pattern, [{capture, none}]) =:= match end,
               maps:get(Vhost, Queues, [])).
 
-%% Imports a document in one step.
+%% Imports a document in one step. Each import makes the broker collect the garbage of all its processes, so
+%% a single binding, of which a ring may have hundreds, takes another way.
 -spec post_definitions(client(), document()) -> ok.
+post_definitions(Client, #{<<"bindings">> := [Binding]} = Document) when map_size(Document) =:= 1 ->
+    #{<<"vhost">> := Vhost, <<"source">> := Source, <<"destination">> := Destination,
+      <<"destination_type">> := <<Kind, _/binary>>} = Binding,
+    Path = warren_topology_document:api_path(["bindings", Vhost, "e", Source, <<Kind>>, Destination]),
+    Body = json:encode(maps:with([<<"routing_key">>, <<"arguments">>], Binding)),
+    case warren_topology_http:post(Client, Path, Body) of
+        {201, _} -> ok;
+        Other -> warren_topology_log:fail_on_answer(Path, Other)
+    end;
 post_definitions(Client, Document) ->
     case warren_topology_http:post(Client, "/api/definitions", json:encode(Document)) of
         {Code, _} when Code =:= 200; Code =:= 204 -> ok;

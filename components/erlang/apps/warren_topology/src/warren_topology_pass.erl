@@ -39,6 +39,7 @@ run(Client, Declared, Before, #{remember := Remember, list_abandoned := ListAban
     Narrowed = warren_topology_narrowed:record_users(Client, Wanted, Earlier -- Now, Early),
     import_if_any(Client, warren_topology_fenced_users:preserve_limits(Client, Wanted)),
     import_if_any(Client, Drains),
+    warren_topology_effects:check_bindings(Client, Wanted),
     warren_topology_rings:move_destinations(Client, Moves),
     lists:foreach(fun(Item) -> remove_item(Client, Item) end, Early),
     warren_topology_connections:close_for_users(Client, warren_topology_document:user_names(Early), Pause),
