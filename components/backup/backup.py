@@ -20,6 +20,7 @@ from warren.components.backup.storage import StorageAccess, resolve_storage_acce
 from warren.components.rabbitmq.broker.names import AMQPS_PORT, MANAGEMENT_PORT, BrokerNames
 from warren.components.settings.models.backup import Backup as BackupSettings
 from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.topology.users import ADMIN
 from warren.components.settings.values import duration_ms
 from warren.components.shared.context import Context
 from warren.components.shared.document_compression import pack_document
@@ -33,7 +34,6 @@ from warren.components.shared.kubernetes import (
     read_erlang_modules,
 )
 from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, STORAGE_KEY
-from warren.components.topology.users import ADMIN
 
 JOB = Workload("rabbitmq", "backup")
 

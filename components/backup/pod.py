@@ -12,14 +12,13 @@ from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
 from warren.components.settings.models.backup import Backup, BackupStorage
 from warren.components.settings.models.broker.broker import Broker
-from warren.components.settings.models.topology.users import user_secret_name
+from warren.components.settings.models.topology.users import ADMIN, user_secret_name
 from warren.components.shared.kubernetes import (
     LOW_CPU_FLAGS,
     container_security,
     project_config_map,
 )
 from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, RESTIC_PATH
-from warren.components.topology.users import ADMIN
 
 STORAGE_CA = "storage-ca.pem"
 

@@ -10,6 +10,7 @@ import pulumi
 from warren.components.clouds.existing.given import name_missing_context
 from warren.components.failover.lost_clusters import check_lost_clusters, list_earlier_clusters
 from warren.components.failover.members import Members
+from warren.components.hold.outage import declare_roles
 from warren.components.regions.region import RegionComponent, RegionResources
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
 from warren.components.settings.keywords.validation import (
@@ -27,7 +28,6 @@ from warren.components.settings.validation.model import Finding, Loc
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.shared.internals import get_internals
 from warren.components.state.claims import get_declarations
-from warren.components.state.failover import declare_roles
 
 SHAPE = {"shape": "active-passive", "replicate": "queues", "fence": True}
 """The keys of `dr` that every `Failover` has."""

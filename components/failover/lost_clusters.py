@@ -5,12 +5,12 @@ from __future__ import annotations
 import sys
 from collections.abc import Sequence
 
-from warren.components.guards.failover.registrations import get_registrations
+from warren.components.hold.outage import get_outage
+from warren.components.hold.registrations import get_registrations
 from warren.components.settings import Settings
 from warren.components.settings.keywords.validation import build_argument_error, refuse_arguments
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.state.claims import get_claims
-from warren.components.state.failover import get_outage
 from warren.components.state.identity import get_identities
 from warren.components.state.resources import CLUSTER
 

@@ -13,16 +13,16 @@ from typing import Any
 
 import pulumi
 
-from warren.components.guards.placeholders import (
+from warren.components.guards.stand_in_provider import copy_provider
+from warren.components.shared.sdk_internals import has_stack_resource
+from warren.components.state.claims import get_claims
+from warren.components.state.deployed import DeployedState
+from warren.components.state.placeholders import (
     FIELD_MANAGER,
     UNSETTLED,
     is_postponed,
     read_placeholder,
 )
-from warren.components.guards.stand_in_provider import copy_provider
-from warren.components.shared.sdk_internals import has_stack_resource
-from warren.components.state.claims import get_claims
-from warren.components.state.deployed import DeployedState
 from warren.components.state.resources import (
     JOB,
     PROVIDER,

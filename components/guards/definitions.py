@@ -11,7 +11,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.replication import VHOST, has_replication
 from warren.components.shared.argument_names import name_key, name_source
 from warren.components.shared.erlang_archive import is_archive_of
-from warren.components.state.failover import read_fence
+from warren.components.state.fence import read_fence
 from warren.components.state.resources import DeployedResources, read_fields, read_property
 
 _Documents = Sequence[Mapping[str, Any]]

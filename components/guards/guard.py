@@ -7,12 +7,13 @@ from collections.abc import Collection, Generator
 
 import pulumi
 
-from warren.components.guards.failover.needed_definitions import choose_definitions
 from warren.components.guards.objects import transform_object
 from warren.components.guards.outside.left_queues import warn_of_left_queues
 from warren.components.guards.protection import allow_renewals, safeguard_additions
 from warren.components.guards.unclaimed import check_unclaimed
 from warren.components.guards.update_check import Owner, UpdateCheck, describe_acceptance
+from warren.components.hold.needed_definitions import choose_definitions
+from warren.components.hold.outage import declare_roles
 from warren.components.settings import Settings
 from warren.components.settings.load import complete_settings
 from warren.components.shared.argument_names import Wording, use_wording
@@ -22,12 +23,12 @@ from warren.components.state.deployed import (
     DeployedState,
     read_state_once,
 )
-from warren.components.state.failover import declare_roles
 from warren.components.state.identity import get_identities, wants_safeguard
 from warren.components.state.resources import (
     CLUSTER,
     ESTATE,
 )
+from warren.components.topology.owner_revision import must_await_owners
 
 
 @contextlib.contextmanager
@@ -117,7 +118,8 @@ def _guard(
     peers = owner.member.peers if owner and owner.member else ()
     outage = declare_roles(settings.dr, context.prefix, peers, live_role[0] if live_role else 0)
     if outage.is_failover:
-        choose_definitions(outage, state, context, settings.dr)
+        awaits_owners = must_await_owners(settings.dr.primary, context, settings.dr)
+        choose_definitions(outage, state, context, settings.dr, awaits_owners=awaits_owners)
     guard = UpdateCheck(context, settings, state, owner, accepted)
     claims.checks.append(guard.passed)
     try:

@@ -9,6 +9,7 @@ from typing import Any
 
 import pulumi
 
+from warren.components.hold.outage import get_outage
 from warren.components.settings import Settings
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.topology import Topology, vhost_in_region
@@ -22,7 +23,6 @@ from warren.components.shared.context import Context
 from warren.components.shared.sdk_internals import has_engine
 from warren.components.state.claims import RefusedError
 from warren.components.state.deployed import get_known_state, read_state_once
-from warren.components.state.failover import get_outage
 from warren.components.state.resources import OWNED_DEFINITIONS, SECRET, ResourceKey
 
 

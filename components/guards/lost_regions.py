@@ -15,9 +15,14 @@ from weakref import WeakKeyDictionary
 
 import pulumi
 
-from warren.components.guards.failover.registrations import get_registrations
-from warren.components.guards.former_parents import FormerParents
-from warren.components.guards.placeholders import (
+from warren.components.hold.registrations import get_registrations
+from warren.components.shared.engine_protocol import ALL_PROPERTIES, LOST_CONTEXT
+from warren.components.shared.sdk_internals import wait_for_registrations
+from warren.components.state.claims import get_claims
+from warren.components.state.deployed import DeployedState
+from warren.components.state.former_parents import FormerParents
+from warren.components.state.ownership import STAND_IN
+from warren.components.state.placeholders import (
     ABSENT,
     UNSETTLED,
     Placeholder,
@@ -25,11 +30,6 @@ from warren.components.guards.placeholders import (
     is_postponed,
     read_placeholder,
 )
-from warren.components.shared.engine_protocol import ALL_PROPERTIES, LOST_CONTEXT
-from warren.components.shared.sdk_internals import wait_for_registrations
-from warren.components.state.claims import get_claims
-from warren.components.state.deployed import DeployedState
-from warren.components.state.ownership import STAND_IN
 from warren.components.state.resources import (
     BROKERS,
     PROVIDER,

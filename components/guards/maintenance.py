@@ -12,6 +12,7 @@ from typing import Any
 
 import pulumi
 
+from warren.components.hold.outage import get_outage
 from warren.components.rabbitmq.broker.names import (
     COOKIE_ANNOTATION,
     SERIES_ANNOTATION,
@@ -25,7 +26,6 @@ from warren.components.state.deployed import (
     get_known_state,
     read_broker_part,
 )
-from warren.components.state.failover import get_outage
 from warren.components.state.resources import (
     AUTOSCALER,
     BROKERS,

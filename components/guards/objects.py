@@ -5,26 +5,26 @@ from __future__ import annotations
 import pulumi
 
 from warren.components.guards.adoption import adopt_object
-from warren.components.guards.failover import held_resources
-from warren.components.guards.failover.registrations import get_registrations
 from warren.components.guards.lost_regions import (
     build_skipping_options,
     find_lost_region,
     leads_to_lost_cluster,
 )
-from warren.components.guards.placeholders import (
+from warren.components.guards.stand_in_provider import get_offline_provider
+from warren.components.hold import held_resources
+from warren.components.hold.held_changes import get_held_changes
+from warren.components.hold.outage import get_outage
+from warren.components.hold.registrations import get_registrations
+from warren.components.shared.providers import find_provider_in_options
+from warren.components.state.deployed import DeployedState, read_state_once
+from warren.components.state.ownership import is_own_registration
+from warren.components.state.placeholders import (
     ABSENT,
     UNSETTLED,
     Placeholder,
     describe_placeholder,
     read_placeholder,
 )
-from warren.components.guards.stand_in_provider import get_offline_provider
-from warren.components.shared.providers import find_provider_in_options
-from warren.components.state.deployed import DeployedState, read_state_once
-from warren.components.state.failover import get_outage
-from warren.components.state.held_changes import get_held_changes
-from warren.components.state.ownership import is_own_registration
 from warren.components.state.resources import ResourceKey
 
 _Args = pulumi.ResourceTransformationArgs

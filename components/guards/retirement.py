@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 
 from warren.components.guards.losses import is_broker
-from warren.components.guards.placeholders import is_postponed
 from warren.components.shared.engine_protocol import LOST_CONTEXT
 from warren.components.state.deployed import DeployedState
 from warren.components.state.ownership import STAND_IN
+from warren.components.state.placeholders import is_postponed
 from warren.components.state.resources import (
     PROVIDER,
     DeployedResources,

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 import pulumi
 
 from warren.components.guards.acceptance import Acceptance, describe_unneeded
-from warren.components.guards.failover.refusals import list_ways_around
 from warren.components.guards.losses import is_broker
 from warren.components.guards.retirement import validate_removals
+from warren.components.guards.unheld_changes import list_ways_around
 from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.components.state.claims import Claims, RefusedError
 from warren.components.state.deployed import DeployedState

@@ -17,12 +17,6 @@ from warren.components.guards.authority import (
     find_given_authority_change,
     select_inherited_authority,
 )
-from warren.components.guards.failover.ending import end_failover
-from warren.components.guards.failover.refusals import (
-    is_loss_held,
-    list_ways_around,
-    refuse_other_domain,
-)
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses, list_shrinking_regions
 from warren.components.guards.lost_regions import LostRegion, LostRegions
@@ -34,13 +28,19 @@ from warren.components.guards.members import (
 )
 from warren.components.guards.objects import transform_object
 from warren.components.guards.other_cluster import refuse_other_cluster
-from warren.components.guards.placeholders import is_postponed, read_placeholder
 from warren.components.guards.released_namespaces import keep_released_namespaces
 from warren.components.guards.retirement import list_removed_regions, validate_removals
 from warren.components.guards.rollout import SharedRollout, order_restarts
 from warren.components.guards.stand_in_provider import is_stand_in
 from warren.components.guards.unclaimed import list_unclaimed, select_own_resources
+from warren.components.guards.unheld_changes import (
+    is_loss_held,
+    list_ways_around,
+    refuse_other_domain,
+)
 from warren.components.guards.untested_series import find_untested_series
+from warren.components.hold.ending import end_failover
+from warren.components.hold.outage import get_outage
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.certificates.authority import get_root
 from warren.components.settings import Settings
@@ -53,7 +53,7 @@ from warren.components.state.deployed import (
     DeployedState,
     read_deployed_definitions,
 )
-from warren.components.state.failover import get_outage
+from warren.components.state.placeholders import is_postponed, read_placeholder
 from warren.components.state.resources import (
     NAMESPACE,
     PROVIDER,

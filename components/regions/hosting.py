@@ -12,7 +12,6 @@ from warren.components.clouds.clusters.host import Host
 from warren.components.clouds.contract import import_cloud_module
 from warren.components.clouds.existing.given import read_storage_class
 from warren.components.clouds.region_base import CloudSite
-from warren.components.guards.placeholders import is_postponed
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.keywords.validation import ArgumentError, validate_by_model
@@ -24,6 +23,7 @@ from warren.components.settings.rules.ranges import list_public_ports
 from warren.components.shared.argument_names import use_wording
 from warren.components.shared.context import Context
 from warren.components.state.deployed import get_known_state, read_broker_part
+from warren.components.state.placeholders import is_postponed
 from warren.components.state.resources import (
     STATEFUL_SET,
     Urn,

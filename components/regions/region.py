@@ -21,6 +21,7 @@ from warren.components.clouds.region_base import CloudSite
 from warren.components.guards.maintenance import count_brokers, needs_maintenance
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.stand_in_provider import choose_provider
+from warren.components.hold.outage import get_outage
 from warren.components.link_definitions import (
     list_linked_regions,
 )
@@ -60,7 +61,6 @@ from warren.components.shared.stack_outputs import (
     RegionOutputs,
 )
 from warren.components.state.claims import get_claims
-from warren.components.state.failover import get_outage
 
 
 def build_region_cloud(

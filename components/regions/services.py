@@ -12,6 +12,7 @@ from pulumi_kubernetes import core, meta
 
 from warren.components.backup import Backup
 from warren.components.clouds import Cloud
+from warren.components.hold.documents import hold_region_document
 from warren.components.link_definitions import (
     Upstream,
     build_link_definitions,
@@ -45,7 +46,6 @@ from warren.components.topology import (
     TopologyArgs,
     build_definitions,
 )
-from warren.components.topology.held_definitions import hold_region_document
 from warren.components.topology.owner_revision import must_await_owners
 from warren.components.topology.revision import add_serial
 

@@ -15,7 +15,9 @@ from typing import cast
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.guards.failover.ending import describe_held_changes
+from warren.components.hold.documents import hold_job_pod
+from warren.components.hold.ending import describe_held_changes
+from warren.components.hold.outage import ROLES_ANNOTATION, get_outage
 from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.rabbitmq.broker.names import PRIMARY_PORT, BrokerNames
 from warren.components.settings import Settings
@@ -27,9 +29,7 @@ from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.kubernetes import Workload, pack_erlang_program
 from warren.components.shared.sdk_internals import has_stack_resource
 from warren.components.state.deployed import get_known_state
-from warren.components.state.failover import ROLES_ANNOTATION, get_outage
 from warren.components.state.resources import PROMOTION
-from warren.components.topology.held_definitions import hold_job_pod
 from warren.components.topology.job import build_job_spec, mount_annotation
 
 _JOB = Workload("rabbitmq", "promotion")

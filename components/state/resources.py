@@ -32,6 +32,8 @@ CLUSTER = "warren:index:RabbitMQCluster"
 AUTHORITY = "warren:index:CertificateAuthority"
 OWN_AUTHORITY = "warren:certificates:CertificateAuthority"
 """The type of a CA that a cluster or an estate creates for itself."""
+DIGEST_ANNOTATION = "warren.dev/digest"
+"""The annotation of an owner's Job with the digest of the document that it applies."""
 ROOT_CERTIFICATE = "tls:index/selfSignedCert:SelfSignedCert"
 
 

@@ -15,7 +15,7 @@ from warren.components.settings.models.topology.vhost import Exchange, Vhost, ef
 from warren.components.settings.rabbitmq.document_policies import OWN_POLICY
 from warren.components.shared.converted_queues import CONVERTED, CONVERTED_MAX_PRIORITY
 from warren.components.shared.json_types import Definition
-from warren.components.state.failover import FENCE_PARAMETER
+from warren.components.state.fence import FENCE_PARAMETER
 from warren.components.topology.passwords import ALGORITHM, NO_CONNECTIONS, hash_password
 from warren.components.topology.permissions import (
     build_names_pattern,

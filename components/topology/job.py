@@ -10,9 +10,8 @@ from warren.components.rabbitmq.broker.job_pod import JOB_ENV, build_job_contain
 from warren.components.rabbitmq.broker.names import MANAGEMENT_PORT, BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
 from warren.components.settings.models.broker.broker import Broker
-from warren.components.settings.models.topology.users import user_secret_name
+from warren.components.settings.models.topology.users import ADMIN, user_secret_name
 from warren.components.shared.kubernetes import Workload
-from warren.components.topology.users import ADMIN
 
 JOB = Workload("rabbitmq", "topology")
 

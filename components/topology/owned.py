@@ -18,6 +18,11 @@ import pulumi
 import pulumi_random as random
 from pulumi_kubernetes import batch, core, helm, meta
 
+from warren.components.hold.documents import (
+    hold_job_pod,
+    hold_owner_document,
+    hold_secret_name,
+)
 from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHandle
@@ -27,14 +32,14 @@ from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.inputs import drop_dependencies, mark_missing_as_unknown
 from warren.components.state.deployed import get_known_state
 from warren.components.state.origin import get_running_origin
-from warren.components.state.resources import JOB as JOB_TYPE
-from warren.components.state.resources import OWNED_DEFINITIONS, ResourceKey, read_property
-from warren.components.topology.chart_path import locate_chart
-from warren.components.topology.held_definitions import (
-    hold_job_pod,
-    hold_owner_document,
-    hold_secret_name,
+from warren.components.state.resources import (
+    DIGEST_ANNOTATION,
+    OWNED_DEFINITIONS,
+    ResourceKey,
+    read_property,
 )
+from warren.components.state.resources import JOB as JOB_TYPE
+from warren.components.topology.chart_path import locate_chart
 from warren.components.topology.job import (
     DOCUMENT_FILE,
     JOB,
@@ -44,7 +49,6 @@ from warren.components.topology.job import (
 )
 from warren.components.topology.release_name import choose_release_name
 
-DIGEST_ANNOTATION = "warren.dev/digest"
 _REMOVAL = "warren.dev/removal"
 _DELETED_FIRST = "warren.dev/deleted-first"
 _LOG_SECONDS = 24 * 60 * 60

@@ -13,7 +13,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.shared.context import Context
 from warren.components.state.deployed import get_known_state, read_region_documents
-from warren.components.state.failover import read_fence
+from warren.components.state.fence import read_fence
 from warren.components.topology.revision import (
     Document,
     add_serial,

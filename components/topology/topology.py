@@ -15,9 +15,11 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
+from warren.components.hold.documents import hold_job_pod
 from warren.components.rabbitmq.broker.broker import Broker
 from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
+from warren.components.settings.models.topology.users import ADMIN
 from warren.components.shared.client_settings import ClientOutputs
 from warren.components.shared.context import Context
 from warren.components.shared.document_compression import pack_document
@@ -28,14 +30,12 @@ from warren.components.shared.kubernetes import (
 from warren.components.state.deployed import get_known_state, read_document_text
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.state.resources import SECRET, TOPOLOGY, ResourceKey, read_property
-from warren.components.topology.held_definitions import hold_job_pod
 from warren.components.topology.job import JOB, PROGRAM_CONFIG_MAP, build_job_spec, mount_document
 from warren.components.topology.user_secrets import (
     UserSecretsArgs,
     build_secret_entries,
     create_user_secrets,
 )
-from warren.components.topology.users import ADMIN
 
 
 def read_topology_program() -> Mapping[str, str]:

@@ -13,12 +13,9 @@ from dataclasses import dataclass, field
 import pulumi
 import pulumi_random as random
 
-from warren.components.settings.models.topology.users import User, object_name
+from warren.components.settings.models.topology.users import ADMIN, MONITORING, User, object_name
 from warren.components.shared.inputs import mark_missing_as_unknown
 from warren.components.topology.passwords import render_boot_definitions
-
-ADMIN = "admin"
-MONITORING = "monitoring"
 
 
 def add_builtin_users(declared: Mapping[str, User]) -> dict[str, User]:

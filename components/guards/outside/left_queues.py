@@ -8,6 +8,7 @@ from urllib.parse import SplitResult, unquote, urlsplit
 
 import pulumi
 
+from warren.components.hold.outage import get_outage
 from warren.components.settings.models.links.outside import OutsideFederation, OutsideLink
 from warren.components.settings.models.topology.parameters import UPSTREAM_KEY
 from warren.components.settings.rabbitmq.arguments import APPLY_TO_EXCHANGES
@@ -18,7 +19,6 @@ from warren.components.shared.names.external import LINK_PREFIX, OWN_PARAMETERS_
 from warren.components.shared.names.link_templates import is_template, name_running_component
 from warren.components.shared.sdk_internals import get_run_values
 from warren.components.state.deployed import DeployedState
-from warren.components.state.failover import get_outage
 
 _ANY_EXCHANGE = "EXCHANGE"
 """Stands for the exchanges of a policy that only applications declare."""

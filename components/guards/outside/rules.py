@@ -13,6 +13,7 @@ from warren.components.guards.outside.deployed_links import (
     keep_upstream_queue,
 )
 from warren.components.guards.outside.left_queues import claim_upstream_queues
+from warren.components.hold.outage import get_outage
 from warren.components.settings import Settings
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import enumerate_links
@@ -32,7 +33,6 @@ from warren.components.shared.context import Context
 from warren.components.shared.sdk_internals import has_engine
 from warren.components.state.claims import RefusedError
 from warren.components.state.deployed import read_state_once
-from warren.components.state.failover import get_outage
 
 _Identity = tuple[str, str, str]
 

@@ -9,6 +9,7 @@ from typing import ClassVar, Unpack
 import pulumi
 import pulumi_tls as tls
 
+from warren.components.hold.outage import get_outage
 from warren.components.settings.keywords.validation import (
     parse_arguments,
     refuse_arguments,
@@ -21,7 +22,6 @@ from warren.components.shared.context import MAX_COMMON_NAME_LENGTH, shorten_nam
 from warren.components.shared.engine_protocol import ALL_PROPERTIES
 from warren.components.shared.inputs import as_input, mark_missing_as_unknown
 from warren.components.state.authorities import read_common_name
-from warren.components.state.failover import get_outage
 from warren.components.state.identity import Identity, claim_identity, wants_safeguard
 from warren.components.state.resources import AUTHORITY, OWN_AUTHORITY, ROOT_CERTIFICATE
 from warren.components.types import CertificateAuthorityKeywords, Input

@@ -14,6 +14,7 @@ from collections.abc import Sequence
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
+from warren.components.hold.outage import get_outage
 from warren.components.rabbitmq.broker.job_pod import (
     JOB_ENV,
     RETRIED,
@@ -35,7 +36,6 @@ from warren.components.shared.kubernetes import (
     read_erlang_modules,
 )
 from warren.components.state.deployed import read_broker_part
-from warren.components.state.failover import get_outage
 from warren.components.state.resources import STATEFUL_SET, read_property
 
 CHECK = Workload("rabbitmq", "image-check")

@@ -144,7 +144,9 @@ def detect_hash_algorithm(user: str, value: str) -> str:
     return _ALGORITHMS[size - _SALT]
 
 
-BUILT_IN_USERS = ("admin", "monitoring")
+ADMIN = "admin"
+MONITORING = "monitoring"
+BUILT_IN_USERS = (ADMIN, MONITORING)
 """Users that exist in every region, with a different password in each."""
 
 LINK_USER_PREFIX = "link:"

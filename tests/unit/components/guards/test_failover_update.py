@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 
 from tests.unit.components.guards.updates import deploy
-from warren.components.guards.placeholders import UNSETTLED, read_placeholder
 from warren.components.shared.erlang_archive import strip_comments
 from warren.components.shared.kubernetes import erlang_program as erlang
+from warren.components.state.placeholders import UNSETTLED, read_placeholder
 
 FIRST = {"primary": "east", "standby": ["west"]}
 LOST = {"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]}

@@ -7,8 +7,8 @@ from unittest import mock
 import pytest
 
 from tests.unit.components.guards.updates import Update, deploy
-from warren.components.guards.placeholders import is_postponed
 from warren.components.state import deployed
+from warren.components.state.placeholders import is_postponed
 from warren.components.state.resources import JOB, PROVIDER
 from warren.components.state.unfinished import parse_unfinished
 from warren.values import reveal_secrets, value_at

@@ -5,9 +5,9 @@ import pytest
 from tests.support.example_programs import NETWORK
 from tests.unit.components.guards.shipped_programs import list_programs_with_standby
 from tests.unit.components.guards.updates import Update
-from warren.components.guards.placeholders import is_postponed
 from warren.components.shared.engine_protocol import LOST_CONTEXT
-from warren.components.state.failover import read_fence
+from warren.components.state.fence import read_fence
+from warren.components.state.placeholders import is_postponed
 from warren.setup.new_project.files import CLOUDS
 
 PROGRAMS = list_programs_with_standby()

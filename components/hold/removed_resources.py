@@ -8,14 +8,14 @@ from collections.abc import Collection
 
 import pulumi
 
-from warren.components.guards.failover.held_resources import is_unsettled
-from warren.components.guards.failover.registrations import get_registrations
-from warren.components.guards.former_parents import FormerParents
-from warren.components.guards.placeholders import is_postponed
+from warren.components.hold.held_resources import is_unsettled
+from warren.components.hold.outage import get_outage
+from warren.components.hold.registrations import get_registrations
 from warren.components.shared.engine_protocol import ALL_PROPERTIES
 from warren.components.state.deployed import DeployedState
-from warren.components.state.failover import get_outage
+from warren.components.state.former_parents import FormerParents
 from warren.components.state.ownership import is_public_type
+from warren.components.state.placeholders import is_postponed
 from warren.components.state.resources import AUTHORITY, PROMOTION, Urn, read_instance
 
 _DEFAULT_PROVIDER = re.compile(r"|default(?:_(\d+_\d+_\d+).*)?")

@@ -7,12 +7,12 @@ from collections.abc import Collection
 
 import pulumi
 
-from warren.components.guards.failover.removed_resources import keep_removed, list_removed
+from warren.components.hold.held_changes import get_held_changes
+from warren.components.hold.outage import get_outage
+from warren.components.hold.removed_resources import keep_removed, list_removed
 from warren.components.shared.sdk_internals import get_run_values, wait_for_registrations
 from warren.components.state.claims import get_claims
 from warren.components.state.deployed import DeployedState
-from warren.components.state.failover import get_outage
-from warren.components.state.held_changes import get_held_changes
 from warren.components.state.resources import STATEFUL_SET, Urn, read_instance
 
 _NAMED = 12

@@ -19,6 +19,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.rules.automatic import MIN_BROKERS
 from warren.components.shared.sdk_internals import get_run_values
 from warren.components.state.deployed import DeployedState, read_state_once
+from warren.components.state.fence import read_fence
 from warren.components.state.resources import (
     BROKERS,
     JOB,
@@ -30,10 +31,6 @@ from warren.components.state.resources import (
 
 ROLES_ANNOTATION = "warren.dev/roles"
 """The annotation of the promotion's pod with the roles that it declares."""
-FENCE_PARAMETER = "warren_fence"
-"""The global parameter with the declared roles and the fenced users, for the region's agents. They set these
-users' limits, so the topology Job does not change them, and creates new users with a connection limit of
-0."""
 
 
 @dataclass
@@ -104,12 +101,6 @@ def get_outage() -> Outage:
             dr = Dr.model_validate_json(pulumi.Config("warren").get("dr") or "")
             declare_roles(dr.model_copy(update={"fence": dr.fence is not False}))
     return values.setdefault("outage", Outage())
-
-
-def read_fence(document: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Returns the roles and the fenced users in a region's definitions; nothing without fencing."""
-    parameters = document.get("global_parameters", ())
-    return next((item["value"] for item in parameters if item["name"] == FENCE_PARAMETER), {})
 
 
 def _is_promoting(

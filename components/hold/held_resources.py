@@ -6,14 +6,14 @@ from typing import Any
 
 import pulumi
 
-from warren.components.guards.failover.allowed_changes import is_change_allowed
-from warren.components.guards.failover.registrations import get_registrations
-from warren.components.guards.placeholders import is_postponed, read_placeholder
+from warren.components.hold.held_changes import get_held_changes
+from warren.components.hold.outage import Outage
+from warren.components.hold.purposes import is_change_allowed
+from warren.components.hold.registrations import get_registrations
 from warren.components.shared.engine_protocol import ALL_PROPERTIES
 from warren.components.shared.inputs import drop_dependencies, replace_unknown
 from warren.components.state.deployed import DeployedState
-from warren.components.state.failover import Outage
-from warren.components.state.held_changes import get_held_changes
+from warren.components.state.placeholders import is_postponed, read_placeholder
 from warren.components.state.resources import (
     JOB,
     OWNED_DEFINITIONS,

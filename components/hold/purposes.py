@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
+from warren.components.hold.outage import Outage
 from warren.components.state.claims import get_declarations
-from warren.components.state.failover import Outage
 from warren.components.state.resources import ResourceKey
 
 # Each pattern matches the end of a path: the last parts of the types, with the resource's name.

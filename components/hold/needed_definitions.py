@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from warren.components.hold.outage import Outage
 from warren.components.settings.models.dr import Dr
 from warren.components.shared.context import Context
 from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.names.external import OWN_PARAMETERS_KEY
 from warren.components.state.deployed import DeployedState, read_document_text
-from warren.components.state.failover import Outage
 from warren.components.state.resources import (
+    DIGEST_ANNOTATION,
     JOB,
     OWNED_DEFINITIONS,
     SECRET,
@@ -18,15 +19,18 @@ from warren.components.state.resources import (
     read_instance,
     read_property,
 )
-from warren.components.topology.owned import DIGEST_ANNOTATION
-from warren.components.topology.owner_revision import must_await_owners
 
 
-def choose_definitions(outage: Outage, state: DeployedState, context: Context, dr: Dr) -> None:
+def choose_definitions(
+    outage: Outage, state: DeployedState, context: Context, dr: Dr, *, awaits_owners: bool
+) -> None:
     """Lets a failover apply the program's definitions if a survivor needs them.
 
     That is so if the new primary has missed a change that another region has, if a survivor has not taken
     the definitions of the last update, and if links from external clusters move only by an update.
+
+    Args:
+        awaits_owners: whether the new primary has missed a change of a vhost or a link.
     """
     documents = {
         name: state.read_region_document(context.resource_name(name)) for name in dr.candidates
@@ -39,7 +43,7 @@ def choose_definitions(outage: Outage, state: DeployedState, context: Context, d
     unfinished = set(_list_unfinished_instances(state)) - lost
     is_outdated = (
         serials[dr.primary] < max(serials.values())
-        or must_await_owners(dr.primary, context, dr)
+        or awaits_owners
         or context.cluster_name(dr.primary) in unfinished
     )
     moves_links = any(

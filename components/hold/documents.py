@@ -10,10 +10,12 @@ from typing import Any, cast
 import pulumi
 from pulumi_kubernetes import batch, core
 
+from warren.components.hold.held_changes import get_held_changes
+from warren.components.hold.outage import get_outage
+from warren.components.settings.models.topology.users import ADMIN
 from warren.components.shared.inputs import replace_unknown
 from warren.components.state.deployed import get_known_state
-from warren.components.state.failover import get_outage, read_fence
-from warren.components.state.held_changes import get_held_changes
+from warren.components.state.fence import read_fence
 from warren.components.state.resources import (
     JOB,
     OWNED_DEFINITIONS,
@@ -22,7 +24,6 @@ from warren.components.state.resources import (
     ResourceKey,
     read_property,
 )
-from warren.components.topology.users import ADMIN
 
 _Document = dict[str, Any]
 _PASSWORD_KEYS = ("password_hash", "hashing_algorithm")

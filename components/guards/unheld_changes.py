@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from warren.components.guards.losses import Loss
+from warren.components.hold.outage import Outage, get_outage
 from warren.components.settings.models.dr import Dr
 from warren.components.shared.context import Context
 from warren.components.state.claims import RefusedError
 from warren.components.state.deployed import DeployedState
-from warren.components.state.failover import Outage, get_outage
 from warren.components.state.resources import (
     ResourceKey,
 )

@@ -1,1 +1,0 @@
-"""Lets a failover's update change roles, and nothing that can wait."""
