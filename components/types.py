@@ -3728,3 +3728,45 @@ class GcpDnsKeywords(TypedDict, total=False):
 
     tags: Mapping[str, Input[str]]
     """Your labels for a new zone. Default: empty."""
+
+
+class FailoverConfigKeywords(TypedDict, total=False):
+    """Arguments of `Failover.from_config`: those of `Failover`, without the roles."""
+
+    hold_changes: bool
+    """Whether a failover's update changes only roles, and leaves all else to the next update. Write false
+    if the new primary can't open without another change, such as a larger disk. Default: `True`."""
+
+    exclude: Sequence[ExclusionArgs]
+    """Queues and streams that are not replicated. Default: empty."""
+
+    ordered: Sequence[OrderedQueuesArgs]
+    """Quorum queues that keep their order through every promotion: their publishers wait until the queue's
+    old messages are restored. Queues with a single active consumer do so without being listed; other
+    queues don't wait. The last messages of a lost region still come late, when it is back. It needs the
+    replication of queues. Default: empty."""
+
+    synchronous: SynchronousArgs | None
+    """Quorum queues that lose no confirmed message with their region; off by default. It needs
+    active-passive and the replication of queues. Changing it restarts no broker. See
+    docs/synchronous-queues.md. Default: `None`."""
+
+    without_quorum: Literal["closed", "open"]
+    """What a fenced primary does after a restart of all its brokers while no majority of the regions
+    answers, so that it may have been replaced: stay closed, or open after 30 seconds, at the risk of
+    two primaries. Without dr.automatic, a region in dr.lost that has been silent since is not waited
+    for in either case. Default: `"closed"`."""
+
+    automatic: AutomaticFailoverArgs | None
+    """Failover without a person; off by default, and `{}` turns it on. It needs three voters: the primary,
+    the standbys and a witness. Turning it on or off restarts the brokers one by one. See
+    docs/automatic-failover.md. Default: `None`."""
+
+    link_generations: Mapping[str, int]
+    """Generation of the client keys of the links that a region runs, by region; 1 by default. Raise it by
+    one if that region's keys may have leaked: the next `up` creates new keys and users, and the old
+    ones are refused. Default: empty."""
+
+    peers: Mapping[str, PeerRecordArgs]
+    """The members that other stacks deploy, by name: each cluster's output `peer`, as plain values. A
+    cluster ignores its own entry, so all stacks can have the same. Default: `{}`."""

@@ -12,9 +12,10 @@ from warren.components.settings.keywords.validation import (
     refuse_arguments,
 )
 from warren.components.settings.models.arguments import FailoverArguments
+from warren.components.settings.models.dr import ROLE_KEYS
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.shared.internals import HasInternals
-from warren.components.types import FailoverKeywords
+from warren.components.types import FailoverConfigKeywords, FailoverKeywords
 
 
 class Failover(HasInternals[FailoverGroup]):
@@ -25,7 +26,7 @@ class Failover(HasInternals[FailoverGroup]):
 
     To fail over, change `primary`, `standby` and `lost`, raise `epoch`, and run `pulumi up`.
     `Failover.from_config()` reads the arguments from `warren:dr` in the stack's config, where `warren
-    failover` and the workflows write them.
+    failover` and the workflows write them. A program with roles of its own refuses a higher epoch there.
 
         dr = Failover(primary="east", standby=["west"], epoch=1)
         ca = CertificateAuthority("ca")
@@ -44,7 +45,7 @@ class Failover(HasInternals[FailoverGroup]):
         self._internals = FailoverGroup(arguments)
 
     @classmethod
-    def from_config(cls, **arguments: Any) -> Self:
+    def from_config(cls, **arguments: Unpack[FailoverConfigKeywords]) -> Self:
         """Reads the arguments from `warren:dr` of the stack's config, where commands write new roles.
 
         Args:
@@ -71,5 +72,5 @@ def _validate_config(section: object, arguments: Mapping[str, Any]) -> Iterator[
         )
         return
     for key in arguments:
-        if key in ("primary", "standby", "epoch", "lost") or key in section:
+        if key in ROLE_KEYS or key in section:
             yield key, f"belongs to warren:dr in {file}; remove it from the program"

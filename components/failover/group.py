@@ -10,6 +10,7 @@ import pulumi
 from warren.components.clouds.existing.given import name_missing_context
 from warren.components.failover.lost_clusters import check_lost_clusters, list_earlier_clusters
 from warren.components.failover.members import Members
+from warren.components.hold.config_roles import check_config_roles
 from warren.components.hold.outage import declare_roles
 from warren.components.regions.region import RegionComponent, RegionResources
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
@@ -66,6 +67,7 @@ class FailoverGroup:
         get_declarations().has_lost_region |= bool(given.lost)
         self._earlier_clusters = list_earlier_clusters()
         check_lost_clusters(others, self._names)
+        check_config_roles(self.dr)
         declare_roles(self.dr, peers=self.peers).lost.update(others)
 
     @property

@@ -12,6 +12,7 @@ from warren.components.guards.outside.left_queues import warn_of_left_queues
 from warren.components.guards.protection import allow_renewals, safeguard_additions
 from warren.components.guards.unclaimed import check_unclaimed
 from warren.components.guards.update_check import Owner, UpdateCheck, describe_acceptance
+from warren.components.hold.config_roles import check_config_roles
 from warren.components.hold.needed_definitions import choose_definitions
 from warren.components.hold.outage import declare_roles
 from warren.components.settings import Settings
@@ -111,6 +112,7 @@ def _guard(
         safeguard_additions(state or DeployedState({}), claims)
 
     claims.check_at_end(end_program)
+    check_config_roles(settings.dr)
     if state is None:
         yield pulumi.ResourceOptions(transformations=None if owner else [_mark_block])
         return

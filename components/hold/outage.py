@@ -8,13 +8,12 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
 import pulumi
-from pydantic import ValidationError
 
+from warren.components.hold.config_roles import read_config_roles
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.rules.automatic import MIN_BROKERS
 from warren.components.shared.sdk_internals import get_run_values
@@ -43,6 +42,7 @@ class Outage:
         is_active_active: whether the failover takes over the traffic of an active region.
         applies_definitions: whether a failover applies the program's definitions, not the deployed ones.
         outdated: the new primaries that need those definitions before they open.
+        assumed: the config's roles, while the program has declared none for their regions.
     """
 
     lost: set[str] = field(default_factory=set[str])
@@ -50,6 +50,7 @@ class Outage:
     is_active_active: bool = False
     applies_definitions: bool = False
     outdated: set[str] = field(default_factory=set[str])
+    assumed: Dr | None = None
     _primaries: set[str] = field(default_factory=set[str])
 
     def add_roles(
@@ -79,12 +80,22 @@ class Outage:
             self.is_failover = True
             self.is_active_active |= dr.shape == "active-active"
 
+    def drop_assumed_roles(self) -> None:
+        """Forgets what followed from `assumed`, which were the first roles."""
+        if self.assumed is not None:
+            self.lost.difference_update(self.assumed.lost)
+            self._primaries.discard(self.assumed.primary)
+        self.is_failover = self.is_failover and bool(self._primaries)
+        self.assumed = None
+
 
 def declare_roles(
     dr: Dr, prefix: str = "", peers: Collection[str] = (), live_epoch: int = 0
 ) -> Outage:
     """Adds roles as `Outage.add_roles` does, and returns the running program's outage."""
     outage: Outage = get_run_values().setdefault("outage", Outage())
+    if outage.assumed is not None and dr.standby and outage.assumed.primary in dr.candidates:
+        outage.drop_assumed_roles()
     outage.add_roles(dr, prefix, peers, live_epoch)
     return outage
 
@@ -92,15 +103,24 @@ def declare_roles(
 def get_outage() -> Outage:
     """Returns the running program's outage.
 
-    A cloud's `Cluster` may come before `Failover.from_config()`, so the config's roles count from the start.
+    A cloud's `Cluster` may come before `Failover.from_config()`. So the config's roles are assumed until the
+    program declares the roles of those regions, unless the stack is past the config's epoch.
     """
     values = get_run_values()
     if "outage" not in values:
-        # The `Failover` reports what is wrong with them.
-        with suppress(ValidationError):
-            dr = Dr.model_validate_json(pulumi.Config("warren").get("dr") or "")
-            declare_roles(dr.model_copy(update={"fence": dr.fence is not False}))
-    return values.setdefault("outage", Outage())
+        values["outage"] = outage = Outage()
+        if (dr := read_config_roles()) and not _is_stale(dr):
+            outage.add_roles(dr)
+            outage.assumed = dr
+    return values["outage"]
+
+
+def _is_stale(dr: Dr) -> bool:
+    state = read_state_once()
+    return state is not None and any(
+        read_fence(state.read_region_document(name)).get("epoch", 0) > dr.epoch
+        for name in dr.voters
+    )
 
 
 def _is_promoting(

@@ -15,6 +15,7 @@ from scripts.components.catalog import (
     read_model_name,
 )
 from scripts.tables import describe_key, read_map_values
+from warren.components.settings.models.dr import ROLE_KEYS
 from warren.components.shared.pending import SCHEMA_KEY
 
 _HEAD = '''\
@@ -56,7 +57,17 @@ def render_python_types() -> str:
     order = TopologicalSorter(used_models).static_order()
     parts = [_render_class(f"{name}Args", models[name]) for name in order]
     parts += [_render_class(name_keywords(item.name), item.settings) for item in components]
+    (failover,) = (item.settings for item in components if item.name == "Failover")
+    parts.append(_render_class("FailoverConfigKeywords", _drop_roles(failover)))
     return "\n\n".join([_HEAD, *parts])
+
+
+def _drop_roles(failover: Json) -> Json:
+    properties = failover["properties"].items()
+    return {
+        "description": "Arguments of `Failover.from_config`: those of `Failover`, without the roles.",
+        "properties": {key: field for key, field in properties if key not in ROLE_KEYS},
+    }
 
 
 def _list_used_models(model: Json) -> list[str]:

@@ -73,6 +73,10 @@ class Synchronous(Model):
             yield "timeout", f"{self.timeout} is out of range; write 5s to 5m"
 
 
+ROLE_KEYS = ("primary", "standby", "epoch", "lost")
+"""The keys of `dr` that a promotion changes."""
+
+
 class Dr(Model):
     """Roles of the regions, and what is replicated between them."""
 

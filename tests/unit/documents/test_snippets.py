@@ -26,7 +26,10 @@ def run(*blocks, config=CONFIG, **arguments):
 
 def test_the_readmes_program_runs():
     (block,) = read_blocks("README.md", "python")
-    assert run(block).outputs["credentials"]["username"] == "worker"
+    stack = run(block, config={"warren:dr": {"primary": "east", "standby": ["west"]}})
+    assert (
+        "@amqp.rabbit.example.com:" in stack.outputs["credentials"]["east"]["worker"]["global-uri"]
+    )
 
 
 @pytest.mark.parametrize(
