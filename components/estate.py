@@ -15,6 +15,7 @@ from warren.components.guards import Owner, guard_component
 from warren.components.guards.in_effect import check_stack_topology
 from warren.components.guards.outside.rules import check_outside_links
 from warren.components.guards.sample_values import check_sample_values
+from warren.components.hold.outputs import hold_output
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.document_size import refuse_large
@@ -162,11 +163,18 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         self.regions = self._internals.clusters
         self.authority = self._internals.authority
         self.ca = self.authority.certificate
-        self.global_name = pulumi.Output.from_input(self._args.context.global_name)
-        self.name_servers = naming.name_servers if naming else pulumi.Output.from_input([])
-        self.passwords = pulumi.Output.secret(resolve_mapping(self._internals.users.shared))
+        self.global_name = hold_output(self, "global_name", self._args.context.global_name)
+        self.name_servers = hold_output(self, "name_servers", naming.name_servers if naming else [])
+        self.passwords = self._internals.build_passwords()
         self.reference = resolve_mapping(self._internals.list_references())
-        self.register_outputs({"regions": sorted(self.regions), **identity.outputs})
+        self.register_outputs(
+            {
+                "regions": sorted(self.regions),
+                "global_name": self.global_name,
+                "name_servers": self.name_servers,
+                **identity.outputs,
+            }
+        )
 
     @functools.cached_property
     def failover(self) -> Failover:

@@ -13,6 +13,9 @@ from warren.components.failover.failover import Failover
 from warren.components.failover.group import FailoverGroup
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
+from warren.components.hold.outage import get_outage
+from warren.components.hold.outputs import hold_output
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.link_definitions.external_login import ExternalLogin
 from warren.components.link_parts.clusters import (
     End,
@@ -48,14 +51,14 @@ from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.sdk_internals import list_children
 from warren.components.state.claims import get_claims, get_declarations
 from warren.components.state.identity import Identity, claim_identity
-from warren.components.state.resources import OWNED_DEFINITIONS
+from warren.components.state.resources import CERTIFICATE, OWNED_DEFINITIONS
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.owner_revision import build_link_revision
 from warren.components.types import FederationLinkKeywords, ShovelLinkKeywords
 from warren.components.virtual_host import VirtualHost
 from warren.components.virtual_host_parts.definitions import VhostDefinitions
 
-_CERTIFICATE = ("warren:certificates:Certificate", "-key")
+_CERTIFICATE = (CERTIFICATE, "-key")
 _ONLY_IN_PROGRAMS = ("key_generation", "expires")
 _KEY_NAMES = {
     "topology.users.": "the VirtualHost's users.",
@@ -181,7 +184,9 @@ class Link(pulumi.ComponentResource):
         self, identity: Identity, inputs: Mapping[str, Any], opts: pulumi.ResourceOptions | None
     ) -> None:
         after_vhost = pulumi.ResourceOptions(depends_on=self._vhost.parts)
-        guarded = build_object_options(allow_renewals(opts)).merge(after_vhost)
+        guarded = add_purpose(
+            build_object_options(allow_renewals(opts)).merge(after_vhost), Purpose.DEFINITIONS
+        )
         super().__init__(self._token, identity.given_name, inputs, identity.extend_options(guarded))
 
     def _finish_component(
@@ -190,7 +195,11 @@ class Link(pulumi.ComponentResource):
         get_claims().additions += list_children(self)
         for cluster in clusters:
             cluster.additions.warn_if_unwatched(self)
-        self.user = pulumi.Output.from_input(user)
+        self.user = (
+            hold_output(self, "user", user)
+            if get_outage().holds_definitions
+            else pulumi.Output.from_input(user)
+        )
         self.register_outputs({"user": self.user, **identity.outputs})
 
     def _locate_arguments(self, root: Loc) -> dict[str, Loc]:
@@ -255,9 +264,8 @@ class Link(pulumi.ComponentResource):
                 document=pulumi.Output.from_input({"owner": {"revision": revision}}),
                 agent_configuration=build_agent_configuration(primary.region, Topology(), []),
             )
-            OwnedDefinitions(
-                f"{name}-notice-{primary.region}", args, primary.as_reference.build_options(self)
-            )
+            options = add_purpose(primary.as_reference.build_options(self), Purpose.NEEDED)
+            OwnedDefinitions(f"{name}-notice-{primary.region}", args, options)
 
     def _warn_of_losses(
         self, links: Sequence[LinkBase], clusters: Mapping[str, RegionResources]

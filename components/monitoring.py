@@ -10,6 +10,7 @@ import pulumi
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.guards.sample_values import check_sample_values
+from warren.components.hold.outputs import hold_output
 from warren.components.link import Link, get_watched_links
 from warren.components.prometheus import configuration as prometheus
 from warren.components.prometheus.build import build_monitoring
@@ -99,14 +100,16 @@ class Monitoring(pulumi.ComponentResource):
         self._publish_outputs(monitoring, region.context.namespace)
 
     def _publish_outputs(self, monitoring: MonitoringSettings, namespace: str) -> None:
-        def locate(service: str, port: int) -> pulumi.Output[str]:
+        def locate(output: str, service: str, port: int) -> pulumi.Output[str]:
             host = prometheus.service_host(service, namespace)
-            return pulumi.Output.from_input(
-                f"https://{host}:{port}" if monitoring.kind == "own" else ""
+            return hold_output(
+                self, output, f"https://{host}:{port}" if monitoring.kind == "own" else ""
             )
 
-        self.prometheus = locate(prometheus.PROMETHEUS, prometheus.PORT)
-        self.alertmanager = locate(prometheus.ALERTMANAGER, prometheus.ALERTMANAGER_PORT)
+        self.prometheus = locate("prometheus", prometheus.PROMETHEUS, prometheus.PORT)
+        self.alertmanager = locate(
+            "alertmanager", prometheus.ALERTMANAGER, prometheus.ALERTMANAGER_PORT
+        )
         self.register_outputs({"prometheus": self.prometheus, "alertmanager": self.alertmanager})
 
 

@@ -13,6 +13,7 @@ from warren.components.clouds.clusters.cluster_base import ManagedCluster
 from warren.components.failover.failover import Failover
 from warren.components.failover.member import describe_peer_record
 from warren.components.guards import guard_component
+from warren.components.hold.outputs import hold_output
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq_cluster_parts.creation import (
     Creation,
@@ -20,6 +21,7 @@ from warren.components.rabbitmq_cluster_parts.creation import (
     create_region,
 )
 from warren.components.rabbitmq_cluster_parts.request import ClusterObjects, ClusterRequest
+from warren.components.regions.offering import FACTS
 from warren.components.regions.region import RegionComponent
 from warren.components.settings.models.arguments import ClusterArguments
 from warren.components.settings.validation.model import Model
@@ -99,6 +101,17 @@ class RabbitMQCluster(RegionComponent):
             self._internals = creation.create_region(self)
             self._publish_outputs(creation.outputs)
 
+    def resource_options(self) -> pulumi.ResourceOptions:
+        """Returns the options for your own objects in this cluster's Kubernetes cluster.
+
+        They have the cluster's provider. While the cluster is lost, they leave the objects as they are, so
+        that these neither delay nor fail a failover. Children of a component inherit them, and
+        `ResourceOptions.merge` joins them with others. Adding them to a deployed object replaces nothing.
+
+            Namespace("orders", opts=east.resource_options())
+        """
+        return self._internals.application_objects.build_options()
+
     @contextmanager
     def _prepare_creation(
         self,
@@ -120,10 +133,10 @@ class RabbitMQCluster(RegionComponent):
     def _publish_outputs(self, more_outputs: Mapping[str, Any]) -> None:
         region = self._internals
         self.authority = region.authority
-        self.host = region.broker.host
-        self.port = pulumi.Output.from_input(region.broker.port)
-        self.server_name = pulumi.Output.from_input(region.broker.server_name)
-        self.uri = pulumi.Output.from_input(region.outputs("active").amqps)
+        self.host = hold_output(self, "host", region.broker.host)
+        self.port = hold_output(self, "port", region.broker.port)
+        self.server_name = hold_output(self, "server_name", region.broker.server_name)
+        self.uri = hold_output(self, "uri", region.outputs("active").amqps)
         self.ca = region.authority.certificate
         self.namespace = pulumi.Output.from_input(region.context.namespace)
         operators = region.stack.users.operators[region.region]
@@ -137,6 +150,8 @@ class RabbitMQCluster(RegionComponent):
                 "server_name": self.server_name,
                 "uri": self.uri,
                 "namespace": self.namespace,
+                "peer": self.peer,
+                FACTS: region.as_reference.read("cluster"),
                 **more_outputs,
             }
         )

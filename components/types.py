@@ -2287,6 +2287,10 @@ class DrArgs(TypedDict, total=False):
     """Whether a failover's update changes only roles, and leaves all else to the next update. Write false
     if the new primary can't open without another change, such as a larger disk. Default: `True`."""
 
+    opened_epoch: int | None
+    """The epoch at which `warren failover` has seen the new primary open; the command writes it. An update
+    at that epoch is no failover any more, and holds no change. Default: `None`."""
+
     shape: Literal["active-passive", "active-active", "none"]
     """active-passive: the primary and the standbys keep replicas of each other's queues, so that any of
     them can become primary. active-active: all regions do, since each serves its own traffic; with
@@ -2977,6 +2981,10 @@ class FailoverKeywords(TypedDict, total=False):
     hold_changes: bool
     """Whether a failover's update changes only roles, and leaves all else to the next update. Write false
     if the new primary can't open without another change, such as a larger disk. Default: `True`."""
+
+    opened_epoch: int | None
+    """The epoch at which `warren failover` has seen the new primary open; the command writes it. An update
+    at that epoch is no failover any more, and holds no change. Default: `None`."""
 
     exclude: Sequence[ExclusionArgs]
     """Queues and streams that are not replicated. Default: empty."""

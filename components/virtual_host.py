@@ -13,9 +13,10 @@ from warren.components.rabbitmq.cluster_reference import ClusterReference
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import VirtualHostArguments
 from warren.components.settings.validation.model import Model
-from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.internals import HasInternals, get_internals
+from warren.components.shared.sdk_internals import has_stack_resource
 from warren.components.state.identity import claim_identity
+from warren.components.state.resources import USERS
 from warren.components.types import Input, VirtualHostKeywords
 from warren.components.virtual_host_parts.definitions import VhostDefinitions
 
@@ -29,7 +30,7 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
     declared, and when the component is deleted without `force_destroy`.
 
         shop = VirtualHost("shop", clusters=[east], queues={"work": {}}, users={"app": {"role": "consumer"}})
-        Secret("mq", string_data=shop.credentials("app", east))
+        Secret("mq", string_data=shop.credentials("app", east), opts=east.resource_options())
 
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
@@ -63,7 +64,7 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
             users_from: the vhost that has declared a user first, by user. Such an entry of `users` adds only
                 rights, and the user keeps its password and limits.
         """
-        identity = claim_identity(_TYPE, name, opts, ("warren:topology:Users", ""))
+        identity = claim_identity(_TYPE, name, opts, (USERS, ""))
         lenders = {user: _find_definitions(vhost) for user, vhost in (users_from or {}).items()}
         definitions = VhostDefinitions(identity, clusters, arguments, passwords or {}, lenders)
         definitions.check_effects()
@@ -76,12 +77,13 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
         definitions.create(self)
         definitions.log_warnings(self)
 
-        self.name = pulumi.Output.from_input(definitions.vhost)
-        credentials = {
-            key: {user: self.credentials(user, cluster) for user in definitions.topology.users}
-            for key, cluster in definitions.clusters.items()
-        }
-        self.user_credentials = pulumi.Output.secret(resolve_mapping(credentials))
+        # Another language has only `user_credentials`, so its program may hand out any of them.
+        for cluster in () if has_stack_resource() else definitions.clusters:
+            for user in definitions.topology.users:
+                definitions.request_login(user, cluster)
+        deployed = (vhost.name for vhost in definitions.logins.deployed.values())
+        self.name = pulumi.Output.from_input(next(deployed, definitions.vhost))
+        self.user_credentials = definitions.logins.build_all_credentials()
         self.register_outputs({"name": self.name, **identity.outputs})
 
     def credentials(
@@ -91,6 +93,8 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
 
         `uri`, `host` and `port` are for pods in that cluster, whose namespace needs the label
         `warren/client: "true"`. `global-uri` is for applications outside it.
+
+        A failover returns the deployed settings, and creates the login if the brokers lack it.
 
         Raises:
             ArgumentError: the vhost has no such user or cluster.

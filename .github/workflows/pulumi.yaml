@@ -310,7 +310,10 @@ jobs:
           set -o pipefail
           echo "Drift of $STACK: what is there and not as written, or written and not there." \
             >> "$GITHUB_STEP_SUMMARY"
+          # A cleaner may delete warren's finished Jobs. The next step compares what they have applied.
+          # shellcheck disable=SC2016
           pulumi preview --stack "$STACK" --refresh --diff --expect-no-changes --non-interactive \
+            --exclude '**warren:**$kubernetes:batch/v1:Job::**' \
             --color never 2>&1 | tee drift.txt || {
               printf '\n````text\n%s\n````\n' "$(head --bytes 50000 drift.txt)" >> "$GITHUB_STEP_SUMMARY"
               echo "::error::$STACK is not as its settings say; the job's summary shows where." \

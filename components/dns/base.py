@@ -33,6 +33,7 @@ from warren.components.failover.group import FailoverGroup, describe_stand_in
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.guards.sample_values import check_sample_values
+from warren.components.hold.outputs import hold_output
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.region import RegionResources
 from warren.components.settings import Settings
@@ -111,8 +112,8 @@ class DnsBase(pulumi.ComponentResource):
             self._warn_of_name_servers(settings, targets)
             for text in list_private_name_warnings(settings):
                 pulumi.log.warn(text, self)
-        self.name = pulumi.Output.from_input(zone.global_name)
-        self.name_servers = zone.name_servers
+        self.name = hold_output(self, "name", zone.global_name)
+        self.name_servers = hold_output(self, "name_servers", zone.name_servers)
         self.register_outputs(
             {"name": self.name, "name_servers": self.name_servers, ANSWERS: kept.answers}
         )

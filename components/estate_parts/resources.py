@@ -14,6 +14,9 @@ from warren.components.clouds import Cloud, build_naming
 from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, order_regions
 from warren.components.estate_parts.region import EstateRegion
 from warren.components.guards import Protection
+from warren.components.hold.outage import get_outage
+from warren.components.hold.outputs import DeployedEntries, warn_of_held_login
+from warren.components.hold.stack_outputs import read_held_logins
 from warren.components.link_definitions import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
 from warren.components.rabbitmq_cluster import RabbitMQCluster
@@ -27,6 +30,7 @@ from warren.components.regions.region import build_region_cloud
 from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
 from warren.components.settings.values import duration_seconds
 from warren.components.shared.context import MAX_COMMON_NAME_LENGTH, shorten_name
+from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.internals import get_internals
 from warren.components.shared.stack_outputs import (
     NamesOutputs,
@@ -202,11 +206,29 @@ class EstateResources:
         peers = {name: region.as_peer for name, region in self._regions.items()}
         return replace(
             self._build_public_outputs(),
-            users=self.users.shared,
+            users=self._select_running_passwords(),
             operators=self.users.operators,
             client=self._stack.build_client_outputs(peers),
             version=__version__,
         )
+
+    def build_passwords(self) -> pulumi.Output[Mapping[str, str]]:
+        """Returns the passwords of applications' users, by name; secret."""
+        declared = pulumi.Output.secret(resolve_mapping(self.users.shared))
+        if not get_outage().holds_definitions:
+            return declared
+        both = pulumi.Output.all(self._select_running_passwords(), declared)
+        return both.apply(lambda tables: DeployedEntries(*tables, warn=warn_of_held_login))
+
+    def _select_running_passwords(self) -> Mapping[str, pulumi.Input[str]]:
+        declared = self.users.shared
+        if not get_outage().holds_definitions:
+            return declared
+        return {
+            user: declared[user] if user in declared else pulumi.Output.secret(secret["password"])
+            for user, secret in read_held_logins(self._args.context, self._args.settings.dr).items()
+            if "password" in secret
+        }
 
     def _build_public_outputs(self) -> StackOutputs[pulumi.Input[str]]:
         dr, naming = self._args.settings.dr, self.naming

@@ -13,6 +13,7 @@ from warren.components.clouds.existing.given import GivenCluster, name_missing_c
 from warren.components.failover import member_rules
 from warren.components.failover.group import FailoverGroup, describe_stand_in
 from warren.components.guards.members import Membership
+from warren.components.hold.outputs import hold_output
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.certificates.authority import get_root
 from warren.components.regions.peer import Peer, describe_peer
@@ -190,7 +191,6 @@ def describe_peer_record(
         "domain": settings.domain,
         "namespace": settings.namespace,
         "ca_digest": pulumi.Output.unsecret(digest),
-        "primary": settings.dr.primary,
-        "epoch": settings.dr.epoch if has_role else 0,
     }
-    return pulumi.Output.from_input(record)
+    roles = {"primary": settings.dr.primary, "epoch": settings.dr.epoch if has_role else 0}
+    return hold_output(cluster.component, "peer", record).apply(lambda known: {**known, **roles})

@@ -9,12 +9,13 @@ from __future__ import annotations
 import copy
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, cast
 
 import pulumi
 
 from warren.components.guards.stand_in_provider import copy_provider
 from warren.components.shared.sdk_internals import has_stack_resource
+from warren.components.state.application_objects import ApplicationObject
 from warren.components.state.claims import get_claims
 from warren.components.state.deployed import DeployedState
 from warren.components.state.placeholders import (
@@ -66,18 +67,65 @@ def adopt_object(
     name = instance if has_stack_resource() else f"{key.name}-{key.type.rpartition(':')[2]}"
     if not may_exist and ResourceKey((_ADOPTION, PROVIDER), name) not in state.objects:
         return None
-    adopter = _create_adopter(name, provider)
-    properties = _keep_manager(args.props, deployed)
+    result = _apply_over(args, deployed, _create_adopter(name, provider), may_exist=may_exist)
+    # They are immutable, and `ignore_changes` has no effect on a creation.
+    claims = read_property(deployed, "spec", "volumeClaimTemplates")
+    if may_exist and key.type == STATEFUL_SET and claims:
+        spec = _replace_fields(result.props["spec"], volume_claim_templates=claims)
+        result.props = {**result.props, "spec": spec}
+    return result
+
+
+def adopt_application_object(
+    args: pulumi.ResourceTransformationArgs,
+    deployed: ApplicationObject,
+    instance: str,
+    provider: pulumi.ProviderResource | None,
+    state: DeployedState,
+) -> pulumi.ResourceTransformationResult | None:
+    """Does the same for an object of the user's, which keeps its name. `instance` is its region's label."""
+    may_exist = read_placeholder(deployed.outputs) == UNSETTLED
+    if args.type_ == RELEASE:
+        importing = pulumi.ResourceOptions(import_=deployed.id)
+        return (
+            pulumi.ResourceTransformationResult(args.props, args.opts.merge(importing))
+            if may_exist
+            else None
+        )
+    if args.type_ == JOB:
+        return _rename(args, [deployed.outputs], may_exist=may_exist)
+    if not may_exist and ResourceKey((_ADOPTION, PROVIDER), instance) not in state.objects:
+        return None
+    result = _apply_over(
+        args, deployed.outputs, _create_adopter(instance, provider), may_exist=may_exist
+    )
+    metadata = result.props.get("metadata") or {}
+    if (
+        may_exist
+        and not isinstance(metadata, pulumi.Output)
+        and read_fields(metadata).get("name") is None
+    ):
+        # With this annotation, the provider keeps the name in later updates.
+        name = read_property(deployed.outputs, "metadata", "name")
+        named = _replace_fields(
+            _add_annotation(metadata, "pulumi.com/autonamed", "true"), name=name
+        )
+        result.props = {**result.props, "metadata": named}
+    return result
+
+
+def _apply_over(
+    args: pulumi.ResourceTransformationArgs,
+    deployed: Mapping[str, Any],
+    adopter: pulumi.ProviderResource,
+    *,
+    may_exist: bool,
+) -> pulumi.ResourceTransformationResult:
     options = copy.copy(args.opts)
     if may_exist:
         options.provider = adopter
         options.providers = None
-        # They are immutable, and `ignore_changes` has no effect on a creation.
-        if key.type == STATEFUL_SET and (
-            claims := read_property(deployed, "spec", "volumeClaimTemplates")
-        ):
-            properties["spec"] = _replace_fields(properties["spec"], volume_claim_templates=claims)
-    return pulumi.ResourceTransformationResult(properties, options)
+    return pulumi.ResourceTransformationResult(_keep_manager(args.props, deployed), options)
 
 
 def _warn_of_left_jobs(resource: str, earlier: Sequence[Mapping[str, Any]]) -> None:
@@ -115,11 +163,19 @@ def _keep_manager(properties: pulumi.Inputs, deployed: Mapping[str, Any]) -> dic
     manager = annotations.get(FIELD_MANAGER) or annotations.get(_MANAGER)
     if manager is None or is_postponed(deployed):
         return dict(properties)
-    declared = pulumi.Output.from_input(
-        read_fields(properties["metadata"]).get("annotations") or {}
+    metadata = _add_annotation(properties.get("metadata") or {}, _MANAGER, manager)
+    return {**properties, "metadata": metadata}
+
+
+def _add_annotation(metadata: object, key: str, value: str) -> Any:
+    if isinstance(metadata, pulumi.Output):
+        return cast("pulumi.Output[object]", metadata).apply(
+            lambda known: _add_annotation(known, key, value)
+        )
+    declared = pulumi.Output.from_input(read_fields(metadata).get("annotations") or {})
+    return _replace_fields(
+        metadata, annotations=declared.apply(lambda known: {**known, key: value})
     )
-    joined = declared.apply(lambda known: {**known, _MANAGER: manager})
-    return {**properties, "metadata": _replace_fields(properties["metadata"], annotations=joined)}
 
 
 def _rename(
@@ -136,7 +192,7 @@ def _rename(
     ]
     numbers = [int(found[1]) for name in names if (found := re.search(r"-r(\d+)$", name))]
     number = max(numbers, default=0) + may_exist
-    named = args.props if args.type_ == RELEASE else args.props["metadata"]
+    named = args.props if args.type_ == RELEASE else args.props.get("metadata")
     if not number or (name := read_fields(named).get("name")) is None:
         return None
     renamed = _replace_fields(named, name=pulumi.Output.concat(name, f"-r{number}"))

@@ -44,14 +44,12 @@ def needs_maintenance(
 ) -> bool:
     """Returns whether a region has the Jobs in this update."""
     name = context.resource_name(region)
-    if any(read_broker_part(JOB, f"{name}-{phase}") for phase in ("prepare", "grow")):
+    # The Jobs may have vanished, and that of a killed update is not in the state. Their permissions are.
+    if read_broker_part(_ROLE_BINDING, f"{name}-maintenance"):
         return True
     brokers = _DeployedBrokers(name, read_broker_part(STATEFUL_SET, name))
     if region in dr.lost or get_outage().is_failover or "spec" not in brokers.stateful_set:
         return False
-    # The Job of a killed update is not in the state, but its permissions are.
-    if read_broker_part(_ROLE_BINDING, f"{name}-maintenance"):
-        return True
     if brokers.differs_from(settings, storage_class):
         return True
     if isinstance(storage_class, pulumi.Output):

@@ -15,6 +15,7 @@ from warren.components.hold import held_resources
 from warren.components.hold.held_changes import get_held_changes
 from warren.components.hold.outage import get_outage
 from warren.components.hold.registrations import get_registrations
+from warren.components.shared.engine_protocol import ALL_PROPERTIES
 from warren.components.shared.providers import find_provider_in_options
 from warren.components.state.deployed import DeployedState, read_state_once
 from warren.components.state.ownership import is_own_registration
@@ -25,7 +26,7 @@ from warren.components.state.placeholders import (
     describe_placeholder,
     read_placeholder,
 )
-from warren.components.state.resources import ResourceKey
+from warren.components.state.resources import JOB, ResourceKey
 
 _Args = pulumi.ResourceTransformationArgs
 _Result = pulumi.ResourceTransformationResult
@@ -50,8 +51,12 @@ def transform_object(args: _Args) -> _Result | None:
         return held_resources.hold_declaration(args, get_outage())
     if args.type_.startswith("kubernetes:"):
         return _transform_kubernetes_object(args, key, state)
-    if held_resources.must_hold(args, key, state, get_outage()):
+    outage = get_outage()
+    if held_resources.must_hold(args, key, state, outage):
         return held_resources.hold_resource(args, key, state)
+    if outage.is_failover:
+        args = held_resources.limit_change(args, key, state, outage)
+        return _Result(args.props, args.opts)
     return None
 
 
@@ -75,7 +80,9 @@ def _transform_kubernetes_object(
     if outage.is_failover:
         args = held_resources.limit_change(args, key, state, outage)
     args = _adopt(args, key, state, is_held=False)
-    return _Result(args.props, args.opts)
+    # Pulumi would update a failed Job in place, and fail if a cleaner has deleted it.
+    replacing = pulumi.ResourceOptions(replace_on_changes=[ALL_PROPERTIES])
+    return _Result(args.props, args.opts.merge(replacing) if key.type == JOB else args.opts)
 
 
 def _adopt(args: _Args, key: ResourceKey, state: DeployedState, *, is_held: bool) -> _Args:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Any
+from weakref import WeakKeyDictionary
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -23,6 +24,9 @@ from warren.components.state.ownership import STAND_IN
 from warren.components.state.resources import PROVIDER, ResourceKey
 
 _ACCESS = ("kubeconfig", "context", "cluster")
+_replaced: WeakKeyDictionary[pulumi.ProviderResource, pulumi.ProviderResource | None] = (
+    WeakKeyDictionary()
+)
 
 
 def is_stand_in(key: ResourceKey) -> bool:
@@ -48,11 +52,20 @@ def choose_provider(
     opts = pulumi.ResourceOptions(parent=parent, protect=False)
     if is_lost:
         opts.depends_on = given  # by which commands find the way to the region when it is back
-        return _create_disconnected_provider(name, opts), ()
+        stand_in = _create_disconnected_provider(name, opts)
+        _replaced[stand_in] = given
+        return stand_in, ()
     # It stays once it exists: its deletion would show as drift in the next preview.
     if not any(key.type == PROVIDER and key.name == name for key in state.objects):
         return given, ()
     return given, [copy_provider(name, given, opts)]
+
+
+def find_replaced_provider(
+    provider: pulumi.ProviderResource | None,
+) -> pulumi.ProviderResource | None:
+    """Returns the caller's provider for a stand-in, and any other provider itself."""
+    return None if provider is None else _replaced.get(provider, provider)
 
 
 def get_offline_provider(name: str) -> pulumi.ProviderResource:

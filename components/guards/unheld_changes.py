@@ -9,10 +9,11 @@ from warren.components.shared.context import Context
 from warren.components.state.claims import RefusedError
 from warren.components.state.deployed import DeployedState
 from warren.components.state.resources import (
+    CERTIFICATE,
     ResourceKey,
 )
 
-_REQUEST = ("warren:certificates:Certificate", "tls:index/certRequest:CertRequest")
+_REQUEST = (CERTIFICATE, "tls:index/certRequest:CertRequest")
 
 
 def list_ways_around() -> list[str]:
@@ -31,7 +32,7 @@ def is_loss_held(loss: Loss, outage: Outage, state: DeployedState) -> bool:
     if not outage.is_failover or kind == "region":
         return False
     if kind in ("vhost", "lease", "standby"):
-        return not outage.applies_definitions
+        return outage.holds_definitions
     return kind != "volume" or bool(state.records)
 
 

@@ -1,23 +1,22 @@
-"""The definitions that a failover applies, which are the deployed ones with new roles, and their Jobs."""
+"""The definitions that a failover applies: the deployed ones, with the new roles and what west needs."""
 
 from __future__ import annotations
 
 import copy
 import json
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping
 from typing import Any, cast
 
 import pulumi
-from pulumi_kubernetes import batch, core
 
 from warren.components.hold.held_changes import get_held_changes
 from warren.components.hold.outage import get_outage
+from warren.components.settings.models.links.replication import PARAMETER
 from warren.components.settings.models.topology.users import ADMIN
 from warren.components.shared.inputs import replace_unknown
 from warren.components.state.deployed import get_known_state
 from warren.components.state.fence import read_fence
 from warren.components.state.resources import (
-    JOB,
     OWNED_DEFINITIONS,
     SECRET,
     TOPOLOGY,
@@ -34,49 +33,63 @@ def hold_region_document(
 ) -> pulumi.Output[str]:
     """Returns a region's document (JSON, secret) for this update. `roles` are None without fencing."""
 
-    def set_roles(held: _Document, _: _Document) -> None:
+    def follow_roles(held: _Document, new: _Document) -> None:
         if roles and (fence := cast("_Document", read_fence(held))):
             users = fence["users"]
             fence.clear()
             fence.update(roles, users=users)
+        _continue_without_standby(held, new)
 
     key = ResourceKey((TOPOLOGY, SECRET), f"{name}-definitions")
-    return _hold_document(key, wanted, set_roles)
+    return _hold_document(key, wanted, pulumi.Output.from_input(follow_roles))
 
 
-def hold_owner_document(name: str, wanted: pulumi.Output[str]) -> pulumi.Output[str]:
-    """Returns the document (JSON) of a vhost or a link for this update."""
+def hold_owner_document(
+    name: str, wanted: pulumi.Output[str], needed_users: pulumi.Input[Collection[str]]
+) -> pulumi.Output[str]:
+    """Returns the document (JSON) of a vhost or a link for this update.
 
-    def await_no_lost_region(held: _Document, new: _Document) -> None:
-        if new["owner"].get("awaited") == []:
-            held["owner"]["awaited"] = []
+    Args:
+        needed_users: the users that are not deployed, and whose credentials the program hands out.
+    """
+
+    def build_step(users: Collection[str]) -> Callable[[_Document, _Document], None]:
+        def follow_roles(held: _Document, new: _Document) -> None:
+            if new["owner"].get("awaited") == []:  # a link from a lost region
+                held["owner"]["awaited"] = []
+            if "salt" in new["owner"]:  # for a given password
+                held["owner"]["salt"] = new["owner"]["salt"]
+            _add_users(held, new, users)
+
+        return follow_roles
 
     key = ResourceKey((OWNED_DEFINITIONS, SECRET), name)
-    return _hold_document(key, wanted, await_no_lost_region)
+    return _hold_document(key, wanted, pulumi.Output.from_input(needed_users).apply(build_step))
 
 
 def hold_secret_name(name: str, wanted: str) -> str:
     """Returns the name of an owner's Secret, which changes with a link's ends and with a vhost's name."""
-    outage = get_outage()
-    if not outage.is_failover or outage.applies_definitions:
+    if not get_outage().holds_definitions:
         return wanted
     deployed = get_known_state().find_inputs(ResourceKey((OWNED_DEFINITIONS, SECRET), name))
     return read_property(deployed, "metadata", "name") or wanted
 
 
 def _hold_document(
-    key: ResourceKey, wanted: pulumi.Output[str], follow: Callable[[_Document, _Document], None]
+    key: ResourceKey,
+    wanted: pulumi.Output[str],
+    follow: pulumi.Output[Callable[[_Document, _Document], None]],
 ) -> pulumi.Output[str]:
     outage = get_outage()
     deployed = dict(get_known_state().read_document(key)) if outage.is_failover else {}
     if not deployed:
         return wanted
 
-    def choose_document(text: str) -> str:
+    def choose_document(text: str, follow_roles: Callable[[_Document, _Document], None]) -> str:
         new = json.loads(text)
         held = copy.deepcopy(new if outage.applies_definitions else deployed)
         _set_passwords(held, new, deployed)
-        follow(held, new)
+        follow_roles(held, new)
         # The order of the links between three regions follows the roles.
         return (
             text if _sort_objects(held) == _sort_objects(new) else json.dumps(held, sort_keys=True)
@@ -84,7 +97,8 @@ def _hold_document(
 
     # The address of a region that the failover does not create stays unknown.
     known = replace_unknown(wanted, json.dumps(deployed, sort_keys=True))
-    chosen = pulumi.Output.secret(known.apply(choose_document))
+    both = pulumi.Output.all(known, follow)
+    chosen = pulumi.Output.secret(both.apply(lambda values: choose_document(*values)))
     get_held_changes().compare_documents(key, chosen, wanted)
     return chosen
 
@@ -106,27 +120,25 @@ def _set_passwords(held: _Document, new: _Document, deployed: _Document) -> None
         user.update({key: source[key] for key in _PASSWORD_KEYS if key in source})
 
 
-def hold_job_pod(region: str, spec: batch.v1.JobSpecArgs) -> batch.v1.JobSpecArgs:
-    """Gives a failover's Job what a pod needs to start, from the region's last Job, and returns the spec.
+def _add_users(held: _Document, new: _Document, users: Collection[str]) -> None:
+    """Adds users with their permissions, in the deployed vhost if the program names another."""
+    for section, key in (("users", "name"), ("permissions", "user"), ("topic_permissions", "user")):
+        for item in new.get(section, ()):
+            if item[key] in users:
+                vhost = {"vhost": held["vhosts"][0]["name"]} if "vhost" in item else {}
+                held.setdefault(section, []).append(item | vhost)
 
-    Args:
-        region: the region's name in the state.
-    """
-    if not get_outage().is_failover:
-        return spec
-    inputs = get_known_state().find_inputs(ResourceKey((TOPOLOGY, JOB), f"{region}-topology"))
-    deployed = read_property(inputs, "spec", "template", "spec")
-    if deployed is None:
-        return spec
-    pod = cast("core.v1.PodSpecArgs", cast("core.v1.PodTemplateSpecArgs", spec.template).spec)
-    pod.image_pull_secrets = deployed.get("imagePullSecrets")
-    pod.tolerations = deployed.get("tolerations")
-    pod.security_context = deployed.get("securityContext")
-    container = cast("Sequence[core.v1.ContainerArgs]", pod.containers)[0]
-    before = deployed["containers"][0]
-    container.image_pull_policy = before.get("imagePullPolicy")
-    container.env = before.get("env")
-    # A caller's transform that has put a mirror before the same image would do so a second time.
-    if not (isinstance(container.image, str) and before["image"].endswith(f"/{container.image}")):
-        container.image = before["image"]
-    return spec
+
+def _continue_without_standby(held: _Document, new: _Document) -> None:
+    """Lets synchronous queues confirm without the lost region, if the program does."""
+    parameter, wanted = (
+        next((one for one in item.get("global_parameters", ()) if one["name"] == PARAMETER), None)
+        for item in (held, new)
+    )
+    if parameter is None or wanted is None:
+        return
+    configuration = json.loads(parameter["value"])
+    choice = read_property(json.loads(wanted["value"]), "synchronous", "without_standby")
+    if "synchronous" in configuration and choice != "refuse":
+        configuration["synchronous"]["without_standby"] = "continue"
+        parameter["value"] = json.dumps(configuration, sort_keys=True)

@@ -44,7 +44,10 @@ def end_failover(state: DeployedState, own: Collection[str], name: str) -> None:
 def _warn_of_held_changes(state: DeployedState, urns: Collection[str]) -> None:
     async def warn() -> None:
         if held := await describe_held_changes(state):
-            pulumi.log.warn(f"A failover changes only roles. {held}")
+            pulumi.log.warn(
+                f"A failover changes only roles. {held} If the new primary can't open without one of these, "
+                "write hold_changes: false in the roles (hold_changes=False in a Failover)"
+            )
 
     for urn in list_removed(state, urns):
         get_held_changes().add_resource(Urn.parse(urn).short_key)

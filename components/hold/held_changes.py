@@ -36,7 +36,7 @@ class HeldChanges:
             self._comparisons.append((key, partial(_has_other_inputs, deployed, wanted, paths)))
 
     def compare_documents(
-        self, key: ResourceKey, held: pulumi.Output[str], wanted: pulumi.Output[str]
+        self, key: ResourceKey, held: pulumi.Output[Any], wanted: pulumi.Output[Any]
     ) -> None:
         async def has_changed() -> bool:
             return await held.future() != await wanted.future()

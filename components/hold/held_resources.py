@@ -8,7 +8,7 @@ import pulumi
 
 from warren.components.hold.held_changes import get_held_changes
 from warren.components.hold.outage import Outage
-from warren.components.hold.purposes import is_change_allowed
+from warren.components.hold.purposes import Purpose, list_purpose_options
 from warren.components.hold.registrations import get_registrations
 from warren.components.shared.engine_protocol import ALL_PROPERTIES
 from warren.components.shared.inputs import drop_dependencies, replace_unknown
@@ -16,34 +16,45 @@ from warren.components.state.deployed import DeployedState
 from warren.components.state.placeholders import is_postponed, read_placeholder
 from warren.components.state.resources import (
     JOB,
-    OWNED_DEFINITIONS,
     ResourceKey,
-    read_instance,
     read_texts,
 )
 
 _Args = pulumi.ResourceTransformationArgs
 _Result = pulumi.ResourceTransformationResult
 
-_POD = ["metadata", "spec.template.spec", "spec.template.metadata.labels"]
-"""All of an owner's Job but the digest of its document."""
-
 
 def must_hold(args: _Args, key: ResourceKey, state: DeployedState, outage: Outage) -> bool:
+    """Returns whether this update is a failover that has no use for a resource's change."""
     if not outage.is_failover:
         return False
     if key.type != JOB and state.objects.get(key) in state.unfinished.deleted:
         return False  # pods may need it, and it is gone
-    instance = read_instance(args.props)
-    if instance is not None and instance not in state.instances:
-        return True  # a new region
-    whole = ResourceKey(get_registrations().types[args.resource], key.name)
-    return not is_change_allowed(whole, outage, is_deployed=_is_deployed(key, state))
+    purposes = get_registrations().purposes[args.resource]
+    if Purpose.NEW_CLUSTER in purposes:
+        return True
+    if is_deployed(key, state):
+        wanted = Purpose.NEEDED | Purpose.FOLLOWS_ROLES
+    elif key.type.startswith("random:"):
+        return False  # it exists only in the state
+    else:
+        wanted = Purpose.NEEDED
+    return not (purposes & wanted or _serves_definitions(args, outage))
+
+
+def is_needed(resource: pulumi.Resource) -> bool:
+    """Returns whether a resource was registered with `Purpose.NEEDED`."""
+    return Purpose.NEEDED in get_registrations().purposes.get(resource, Purpose.NONE)
+
+
+def _serves_definitions(args: _Args, outage: Outage) -> bool:
+    purposes = get_registrations().purposes[args.resource]
+    return outage.applies_definitions and Purpose.DEFINITIONS in purposes
 
 
 def is_unsettled(key: ResourceKey, state: DeployedState) -> bool:
     """Returns whether Pulumi would ask Kubernetes for a change, whatever the program says."""
-    if not key.type.startswith("kubernetes:") or not _is_deployed(key, state):
+    if not key.type.startswith("kubernetes:") or not is_deployed(key, state):
         return False
     urn = state.objects[key]
     return urn in state.unfinished.unsettled or read_placeholder(state.outputs[urn]) is not None
@@ -54,38 +65,40 @@ def hold_resource(args: _Args, key: ResourceKey, state: DeployedState) -> _Resul
     registrations = get_registrations()
     may_be_deployed = not registrations.renamed.isdisjoint(registrations.types[args.resource])
     # Without records a removed node pool can't be kept, so its successor has to be created.
-    is_needed = not state.records and not key.type.startswith("kubernetes:")
-    if _is_deployed(key, state) or may_be_deployed or is_needed:
+    is_successor = not state.records and not key.type.startswith("kubernetes:")
+    if is_deployed(key, state) or may_be_deployed or is_successor:
         get_held_changes().compare_inputs(key, args.props, args.opts.ignore_changes or ())
         return _Result(args.props, args.opts.merge(_ignore_changes([ALL_PROPERTIES])))
-    get_held_changes().add_resource(key)
-    return _leave_out(args)
+    if key.type != JOB:  # a Job may be missing only because it has finished
+        get_held_changes().add_resource(key)
+    return leave_out(args)
 
 
 def hold_declaration(args: _Args, outage: Outage) -> _Result | None:
     """Keeps the inputs of a vhost or a link, so that the preview that applies a change shows that change."""
-    is_held = outage.is_failover and not outage.applies_definitions
-    if not (is_held and args.props and args.type_.startswith("warren:index:")):
+    if not (outage.holds_definitions and args.props and args.type_.startswith("warren:index:")):
         return None
     return _Result(args.props, args.opts.merge(_ignore_changes([ALL_PROPERTIES])))
 
 
 def limit_change(args: _Args, key: ResourceKey, state: DeployedState, outage: Outage) -> _Args:
-    """Keeps the held changes out of a Kubernetes object that follows the roles."""
+    """Keeps the held changes out of a resource that follows the roles."""
     properties: dict[str, Any] = dict(args.props)
     options = args.opts
-    if _is_deployed(key, state):
-        if key.types == (OWNED_DEFINITIONS, JOB) and not outage.applies_definitions:
-            options = options.merge(_ignore_changes(_POD))
+    if is_deployed(key, state):
+        held = [path for option in list_purpose_options(options) for path in option.held]
+        if held and not _serves_definitions(args, outage):
+            options = options.merge(_ignore_changes(held))
         # What is made from the outputs of a resource that is left out stays unknown.
         texts = "string_data" if "string_data" in properties else "data"
         if properties.get(texts) is not None:
-            deployed = read_texts(state.find_outputs(key))
+            deployed = read_texts(state.find_inputs(key))
             properties[texts] = replace_unknown(properties[texts], deployed)
     return _Args(args.resource, args.type_, args.name, properties, options)
 
 
-def _is_deployed(key: ResourceKey, state: DeployedState) -> bool:
+def is_deployed(key: ResourceKey, state: DeployedState) -> bool:
+    """Returns whether the state has a resource, and not only its placeholder."""
     return key in state.objects and not is_postponed(state.find_outputs(key))
 
 
@@ -93,7 +106,7 @@ def _ignore_changes(paths: list[str]) -> pulumi.ResourceOptions:
     return pulumi.ResourceOptions(ignore_changes=paths)
 
 
-def _leave_out(args: _Args) -> _Result:
+def leave_out(args: _Args) -> _Result:
     """With the option `urn`, the SDK looks an existing resource up, and registers none."""
     unknown = pulumi.Output.from_input(pulumi.UNKNOWN)
     vars(args.resource).update(dict.fromkeys(args.props, unknown))

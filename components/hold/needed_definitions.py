@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from warren.components.hold.outage import Outage
 from warren.components.settings.models.dr import Dr
@@ -10,12 +11,13 @@ from warren.components.shared.context import Context
 from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.names.external import OWN_PARAMETERS_KEY
 from warren.components.state.deployed import DeployedState, read_document_text
+from warren.components.state.receipts import read_applied_digest, read_receipt
 from warren.components.state.resources import (
-    DIGEST_ANNOTATION,
     JOB,
     OWNED_DEFINITIONS,
     SECRET,
     TOPOLOGY,
+    ResourceKey,
     read_instance,
     read_property,
 )
@@ -57,17 +59,24 @@ def choose_definitions(
 
 def _list_unfinished_instances(state: DeployedState) -> Iterator[str | None]:
     """Yields the regions with a document whose Job has failed or has not run."""
-    applied: set[tuple[str | None, str]] = set()
-    given: set[tuple[str | None, str]] = set()
     for key, urn in state.objects.items():
         outputs = state.outputs[urn]
-        instance = read_instance(outputs)
-        # A refused epoch may have ended the last try just after it had deleted a Job that had succeeded.
-        if key.types == (TOPOLOGY, JOB) and not read_property(outputs, "status", "succeeded"):
-            yield instance
-        elif key.types == (OWNED_DEFINITIONS, JOB) and state.has_succeeded(key):
-            pod = read_property(outputs, "spec", "template", "metadata")
-            applied.add((instance, read_property(pod, "annotations", DIGEST_ANNOTATION)))
-        elif key.types == (OWNED_DEFINITIONS, SECRET):
-            given.add((instance, compute_digest(read_document_text(outputs))))
-    yield from (instance for instance, _ in given - applied)
+        if key.types == (OWNED_DEFINITIONS, SECRET):
+            text = read_document_text(outputs)
+            is_applied = bool(text) and read_applied_digest(state, key.name) == compute_digest(text)
+        elif key.types == (TOPOLOGY, SECRET) and key.name.endswith("-definitions"):
+            is_applied = _has_applied_region(state, key.name.removesuffix("-definitions"), outputs)
+        else:
+            continue
+        if not is_applied:
+            yield read_instance(outputs)
+
+
+def _has_applied_region(state: DeployedState, region: str, secret: Mapping[str, Any]) -> bool:
+    # A refused epoch may have ended the last try just after it had deleted a Job that had succeeded.
+    if job := state.find_outputs(ResourceKey((TOPOLOGY, JOB), f"{region}-topology")):
+        return bool(read_property(job, "status", "succeeded"))
+    return read_receipt(state, TOPOLOGY, region) in (
+        None,
+        compute_digest(read_document_text(secret)),
+    )

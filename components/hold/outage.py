@@ -1,15 +1,15 @@
 """Tells whether this update is a failover, which changes roles and holds all that can wait.
 
 An update is a failover if it raises the epoch while a region is lost. So is each further try, until the Job
-of the promotion has seen the new primary open.
+of the promotion or a command has seen the new primary open.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Mapping
+import re
+from collections.abc import Collection
 from dataclasses import dataclass, field
-from typing import Any
 
 import pulumi
 
@@ -19,6 +19,7 @@ from warren.components.settings.rules.automatic import MIN_BROKERS
 from warren.components.shared.sdk_internals import get_run_values
 from warren.components.state.deployed import DeployedState, read_state_once
 from warren.components.state.fence import read_fence
+from warren.components.state.receipts import read_pod_annotation, read_receipt
 from warren.components.state.resources import (
     BROKERS,
     JOB,
@@ -30,6 +31,9 @@ from warren.components.state.resources import (
 
 ROLES_ANNOTATION = "warren.dev/roles"
 """The annotation of the promotion's pod with the roles that it declares."""
+SUMMARY = "warren_failover"
+"""The stack's output that says how a failover has ended. Pulumi prints outputs last, and its diagnostics in
+no order."""
 
 
 @dataclass
@@ -53,6 +57,11 @@ class Outage:
     assumed: Dr | None = None
     _primaries: set[str] = field(default_factory=set[str])
 
+    @property
+    def holds_definitions(self) -> bool:
+        """Whether the vhosts, users and links stay as they are deployed."""
+        return self.is_failover and not self.applies_definitions
+
     def add_roles(
         self, dr: Dr, prefix: str = "", peers: Collection[str] = (), live_epoch: int = 0
     ) -> None:
@@ -65,7 +74,8 @@ class Outage:
         """
         self.lost.update(prefix + name for name in dr.lost)
         primary = prefix + dr.primary
-        state = read_state_once() if dr.lost and dr.hold_changes and dr.fence else None
+        may_hold = dr.lost and dr.hold_changes and dr.fence and dr.opened_epoch != dr.epoch
+        state = read_state_once() if may_hold else None
         if state is None or primary in self._primaries:
             return
         if not _is_promoting(state, dr, prefix, peers, live_epoch):
@@ -135,15 +145,28 @@ def _is_promoting(
         return dr.primary in peers and any(epoch < dr.epoch for epoch in epochs.values())
     if dr.epoch == 1 or dr.epoch < epochs[dr.primary]:
         return False
-    job = ResourceKey((PROMOTION, JOB), f"{prefix}{dr.primary}-promotion")
-    if _read_promoted_epoch(state.find_outputs(job)) == dr.epoch:
-        return not state.has_succeeded(job) or epochs[dr.primary] < dr.epoch
-    return live_epoch < dr.epoch
+    name = prefix + dr.primary
+    job = ResourceKey((PROMOTION, JOB), f"{name}-promotion")
+    if (
+        _parse_epoch(read_pod_annotation(state.find_outputs(job).get("spec"), ROLES_ANNOTATION))
+        == dr.epoch
+    ):
+        return not state.has_succeeded(job) and _read_opened_epoch(state, name) != dr.epoch
+    return max(live_epoch, _read_opened_epoch(state, name)) < dr.epoch
 
 
-def _read_promoted_epoch(job: Mapping[str, Any]) -> int | None:
-    roles = read_property(job, "spec", "template", "metadata", "annotations", ROLES_ANNOTATION)
-    return json.loads(roles)["promotion"]["epoch"] if roles else None
+def _parse_epoch(roles: str | None) -> int:
+    return json.loads(roles)["promotion"]["epoch"] if roles else 0
+
+
+def _read_opened_epoch(state: DeployedState, region: str) -> int:
+    """Returns the last epoch at which a promotion's Job has seen a region open; 0 if there is none."""
+    if (receipt := read_receipt(state, PROMOTION, region)) is not None:
+        return _parse_epoch(receipt)
+    # Releases up to 0.9.0 have only the text for the operator.
+    summary = state.find_component(PROMOTION, region).get(SUMMARY) or ""
+    found = re.search(r"by the failover to epoch (\d+)", str(summary))
+    return int(found[1]) if found else 0
 
 
 def _needs_repair(state: DeployedState, region: str) -> bool:

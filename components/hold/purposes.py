@@ -1,67 +1,52 @@
-"""The list of what a failover may change. It holds everything else."""
+"""The option by which a resource says what a failover needs it for. A resource without a purpose is held."""
 
 from __future__ import annotations
 
-import re
+import copy
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import Flag, auto
 
-from warren.components.hold.outage import Outage
-from warren.components.state.claims import get_declarations
-from warren.components.state.resources import ResourceKey
-
-# Each pattern matches the end of a path: the last parts of the types, with the resource's name.
-_ALWAYS = (
-    r"Promotion/\w+ .*",
-    r"Topology/Job .*",
-    r"Topology/Secret .*-definitions",
-    r"Topology/ConfigMap .*-reconcile",
-    r"(RabbitMQCluster|Region)/Secret .*-estate",
-    r"Link/OwnedDefinitions/\w+ .*-notice-.*",
-)
-"""What carries roles, and is created if a region lacks it. `held_definitions.py` chooses the documents."""
-
-_IF_DEPLOYED = (
-    r"OwnedDefinitions/(Secret|Job) .*",
-    r"Topology/Secret .*-user-(?!admin$).*",
-    r"CorednsNames/ConfigMap .*-(zone|follower)",
-    r"OwnMonitoring/ConfigMap .*-prometheus-1",
-    r"OperatorMonitoring/PrometheusRule .*",
-)
-"""What follows the roles: links from a lost region, clients' settings, CoreDNS' zone, and alerts' rules."""
-
-_RECORDS = (r"Names/(Record|RecordSet|Profile) .*",)
-"""A cloud's DNS records. Where health checks move the global name, a failover needs no DNS service."""
-
-_DEFINITIONS = (
-    r"(OwnedDefinitions|NetworkPolicies)/\w+ .*",
-    r"(Link|LinkCertificates)/\S+ .*",
-    r"Topology/Secret .*-user-(?!admin$).*",
-    r"Broker/Secret .*-links",
-    r"Warden/ConfigMap .*-warden-orders",
-)
-"""What the program's definitions need to work. None of it restarts a broker."""
+import pulumi
 
 
-def is_change_allowed(key: ResourceKey, outage: Outage, *, is_deployed: bool) -> bool:
-    """Returns whether a failover registers a resource as the program says.
+class Purpose(Flag):
+    """Why a failover registers a resource as the program says. Children have their parents' purposes too."""
+
+    NONE = 0
+    NEEDED = auto()
+    """The new primary needs it to serve, so it is changed, or created."""
+    FOLLOWS_ROLES = auto()
+    """It is changed if it is deployed."""
+    DEFINITIONS = auto()
+    """It is changed or created if the failover applies the program's definitions. It restarts no broker."""
+    NEW_CLUSTER = auto()
+    """It is in a cluster that the failover leaves out, so its other purposes do not count."""
+
+
+@dataclass(frozen=True)
+class PurposeOption:
+    """A transformation that changes nothing, since `ResourceOptions` has no place for an option of ours."""
+
+    purpose: Purpose
+    held: Sequence[str]
+
+    def __call__(self, _: pulumi.ResourceTransformationArgs) -> None:
+        """Leaves the resource as it is."""
+
+
+def add_purpose(
+    opts: pulumi.ResourceOptions | None, purpose: Purpose, *, held: Sequence[str] = ()
+) -> pulumi.ResourceOptions:
+    """Returns options with a purpose.
 
     Args:
-        key: with the types of all its parents among warren's components.
+        held: the paths of a deployed resource's properties that have nothing to do with the roles.
     """
-    if not is_deployed and key.type.startswith("random:"):
-        return True  # it exists only in the state
-    patterns = [
-        *_ALWAYS,
-        *(_IF_DEPLOYED if is_deployed else ()),
-        *(_RECORDS if is_deployed and _has_records_by_role(outage) else ()),
-        *(_DEFINITIONS if outage.applies_definitions else ()),
-    ]
-    return any(re.search(f"{pattern}$", _format_path(key)) for pattern in patterns)
+    options = copy.copy(opts or pulumi.ResourceOptions())
+    options.transformations = [*(options.transformations or ()), PurposeOption(purpose, held)]
+    return options
 
 
-def _has_records_by_role(outage: Outage) -> bool:
-    zones = get_declarations().zones
-    return outage.is_active_active or any(zone.is_moved_by_updates() for zone in zones)
-
-
-def _format_path(key: ResourceKey) -> str:
-    return f"{'/'.join(type_.rpartition(':')[2] for type_ in key.types)} {key.name}"
+def list_purpose_options(opts: pulumi.ResourceOptions) -> list[PurposeOption]:
+    return [item for item in opts.transformations or () if isinstance(item, PurposeOption)]

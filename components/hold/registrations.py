@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 
 import pulumi
 
+from warren.components.hold.purposes import Purpose, list_purpose_options
 from warren.components.shared.providers import find_provider_in_options
 from warren.components.shared.sdk_internals import get_run_values, list_aliases
 from warren.components.state.deployed import DeployedState
@@ -20,6 +21,7 @@ class Registrations:
 
     Attributes:
         types: those of each resource and of its parents among warren's resources, the outermost first.
+        purposes: those of each resource, with those of its parents.
         resources: the providers' resources by their short keys, and by those of their aliases.
         providers: the providers that they have, by package and name.
         renamed: the types of components that this update renames together with their children. Only the
@@ -27,6 +29,7 @@ class Registrations:
     """
 
     types: dict[pulumi.Resource, tuple[str, ...]] = field(default_factory=dict)
+    purposes: dict[pulumi.Resource, Purpose] = field(default_factory=dict)
     resources: dict[ResourceKey, pulumi.Resource] = field(default_factory=dict)
     providers: dict[tuple[str, str], pulumi.ProviderResource] = field(default_factory=dict)
     renamed: set[str] = field(default_factory=set[str])
@@ -38,6 +41,10 @@ class Registrations:
         parent = args.opts.parent
         above = self.types.get(parent, ()) if parent else ()
         self.types[args.resource] = (*above, args.type_)
+        purposes = self.purposes.get(parent, Purpose.NONE) if parent else Purpose.NONE
+        for option in list_purpose_options(args.opts):
+            purposes |= option.purpose
+        self.purposes[args.resource] = purposes
         if isinstance(args.resource, pulumi.ProviderResource):
             self.providers[args.type_.rpartition(":")[2], args.name] = args.resource
             return None

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 import pulumi
 
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.certificates import (
     Certificate,
     CertificateArgs,
@@ -48,7 +49,9 @@ class LinkCertificates(pulumi.ComponentResource):
     def __init__(
         self, name: str, args: LinkCertificatesArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__("warren:links:LinkCertificates", name, None, opts)
+        super().__init__(
+            "warren:links:LinkCertificates", name, None, add_purpose(opts, Purpose.DEFINITIONS)
+        )
         self._generations = generations = args.tls.link_generations
         users = {
             link.pair: (

@@ -15,6 +15,7 @@ from pulumi_kubernetes import apiextensions, core, meta
 
 from warren.components.prometheus.cardinality import MAX_SERIES_INPUT, estimate_max_series
 from warren.components.prometheus.contract import MonitoringArgs
+from warren.components.prometheus.held_rules import HeldRules
 from warren.components.prometheus.routing import (
     INHIBITIONS,
     NOBODY,
@@ -229,8 +230,11 @@ class OperatorMonitoring(pulumi.ComponentResource):
             broker_server_name(scope.namespace),
             scope.region,
         )
-        self._create_object("PodMonitor", "v1", monitor.to_spec())
-        self._create_object("PrometheusRule", "v1", PrometheusRuleSpec(scope).to_spec())
+        self._create_object("PodMonitor", "v1", monitor.to_spec(), child)
+        rules = HeldRules(self, scope)
+        self._create_object(
+            "PrometheusRule", "v1", PrometheusRuleSpec(scope).to_spec(), rules.options
+        )
         if settings.receivers:
             if settings.secrets:
                 core.v1.Secret(
@@ -242,8 +246,10 @@ class OperatorMonitoring(pulumi.ComponentResource):
                     opts=child,
                 )
             alertmanager_config = AlertmanagerConfigSpec(settings.receivers, RECEIVERS_SECRET)
-            self._create_object("AlertmanagerConfig", "v1alpha1", alertmanager_config.to_spec())
-        self.register_outputs({})
+            self._create_object(
+                "AlertmanagerConfig", "v1alpha1", alertmanager_config.to_spec(), child
+            )
+        self.register_outputs(rules.outputs)
 
     def _build_metadata(self, name: str) -> meta.v1.ObjectMetaArgs:
         return meta.v1.ObjectMetaArgs(
@@ -255,12 +261,14 @@ class OperatorMonitoring(pulumi.ComponentResource):
             },
         )
 
-    def _create_object(self, kind: str, version: str, spec: dict[str, Any]) -> None:
+    def _create_object(
+        self, kind: str, version: str, spec: dict[str, Any], opts: pulumi.ResourceOptions
+    ) -> None:
         apiextensions.CustomResource(
             f"{self._base}-{kind.lower()}",
             api_version=f"monitoring.coreos.com/{version}",
             kind=kind,
             metadata=self._build_metadata(NAME),
             spec=spec,
-            opts=pulumi.ResourceOptions(parent=self),
+            opts=opts,
         )

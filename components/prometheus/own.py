@@ -17,6 +17,7 @@ from warren.components.prometheus import alertmanager, remote_write
 from warren.components.prometheus import configuration as prometheus
 from warren.components.prometheus.cardinality import MAX_SERIES_INPUT, estimate_max_series
 from warren.components.prometheus.contract import MonitoringArgs
+from warren.components.prometheus.held_rules import HeldRules
 from warren.components.prometheus.rules import render_rule_file
 from warren.components.prometheus.server import MonitoringServer, build_stateful_set_spec
 from warren.components.rabbitmq.broker.names import AGENT_PORT, BROKER, METRICS_PORT
@@ -65,10 +66,11 @@ class OwnMonitoring(pulumi.ComponentResource):
         )
         self._base, self._region, self._args = name, args.scope.region, args
         self._remote_writes = args.settings.list_remote_writes(self._region)
+        self._rules = HeldRules(self, args.scope)
         for server in (self._describe_alertmanager(), self._describe_prometheus()):
             self._create_server(server)
         self._create_network_policies()
-        self.register_outputs({})
+        self.register_outputs(self._rules.outputs)
 
     def _describe_prometheus(self) -> MonitoringServer:
         server_settings = self._args.settings.prometheus or Prometheus()
@@ -154,13 +156,13 @@ class OwnMonitoring(pulumi.ComponentResource):
                 opts=child,
             )
         ]
-        for number, files in enumerate(server.files.values()):
+        for number, (directory, files) in enumerate(server.files.items()):
             dependencies.append(
                 core.v1.ConfigMap(
                     f"{base}-{number}",
                     metadata=self._build_metadata(server, f"-{number}"),
                     data=dict(files),
-                    opts=child,
+                    opts=self._rules.options if directory == prometheus.RULES_DIRECTORY else child,
                 )
             )
         if server.secrets:

@@ -18,6 +18,7 @@ from warren.components.settings.keywords.validation import (
 )
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.service import Service
+from warren.components.shared.client_settings import ClientOutputs
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import apply_nested
 from warren.components.shared.internals import HasInternals
@@ -82,6 +83,8 @@ class ClusterHandle:
         self.resource: pulumi.Resource | None = None  # the cluster, if it is of this program
         self.parts: Sequence[pulumi.Resource] = ()  # its children, without those that a caller adds
         self.options = pulumi.ResourceOptions()  # those that the cluster adds to all its objects
+        # The deployed settings for clients, in a failover of this program.
+        self.held_client: ClientOutputs[str] | None = None
         # Tells this program's brokers from earlier ones, if their namespace outlasts them.
         self.guest_uid: pulumi.Output[str] | None = None
         self.facts = self.read("cluster").apply(self._decode_facts)

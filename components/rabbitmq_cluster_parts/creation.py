@@ -129,8 +129,9 @@ def _choose_cloud(component: RegionComponent, request: ClusterRequest) -> tuple[
 def _build_client_outputs(stack: SharedParts, peers: Mapping[str, Peer]) -> _ClientOutputs:
     """Without a domain no global name resolves, so clients get the primary's address."""
     client = stack.build_client_outputs(peers)
+    primary = stack.settings.dr.primary
     if stack.settings.domain == DEFAULT_DOMAIN and client.global_ca is None:
-        return replace(client, global_=peers[stack.settings.dr.primary].endpoint)
+        return replace(client, global_=client.regions.get(primary) or peers[primary].endpoint)
     return client
 
 

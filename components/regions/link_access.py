@@ -7,6 +7,10 @@ from collections.abc import Mapping
 import pulumi
 from pulumi_kubernetes import core, meta
 
+from warren.components.hold.certificates import renew_files
+from warren.components.hold.held_resources import is_needed
+from warren.components.hold.outage import get_outage
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker.names import BROKER
 from warren.components.regions.region import RegionResources
 from warren.components.shared.kubernetes import (
@@ -16,6 +20,7 @@ from warren.components.shared.kubernetes import (
 )
 from warren.components.shared.kubernetes.network_rules import Egress
 from warren.components.shared.kubernetes.uid import read_uid
+from warren.components.state.resources import ResourceKey
 from warren.components.topology.owned import OwnerName, build_patch_metadata
 
 
@@ -25,18 +30,33 @@ def add_link_files(
     cluster: RegionResources,
     files: Mapping[str, pulumi.Input[str]],
     parent: pulumi.Resource,
+    certificates: Mapping[str, pulumi.Resource] | None = None,
 ) -> pulumi.Resource:
-    """Adds certificates and keys to a Secret that the brokers have mounted."""
+    """Adds certificates and keys to a Secret that the brokers have mounted.
+
+    Args:
+        certificates: the `Certificate`s among the files, by the files' stem.
+    """
     uid = cluster.broker.links_secret.metadata.apply(read_uid)
+    key = ResourceKey(
+        (parent.pulumi_resource_type, "kubernetes:core/v1:SecretPatch"), f"{name}-key"
+    )
+    renewed = (
+        renew_files(key, files, certificates or {}) if get_outage().holds_definitions else None
+    )
+    opts = cluster.as_reference.build_options(parent).merge(
+        pulumi.ResourceOptions(deleted_with=cluster.component)
+    )
+    # A renewal may replace the Secret, which then needs each patch again.
+    if renewed or is_needed(cluster.broker.links_secret):
+        opts = add_purpose(opts, Purpose.FOLLOWS_ROLES, held=() if renewed else ["data"])
     return core.v1.SecretPatch(
-        f"{name}-key",
+        key.name,
         metadata=build_patch_metadata(
             owner, f"{cluster.broker.names.name}-links", cluster.context.namespace, uid
         ),
-        data=encode_secret_data(files),
-        opts=cluster.as_reference.build_options(parent).merge(
-            pulumi.ResourceOptions(deleted_with=cluster.component)
-        ),
+        data=encode_secret_data(renewed or files),
+        opts=opts,
     )
 
 

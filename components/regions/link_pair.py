@@ -9,6 +9,7 @@ from typing import Any
 
 import pulumi
 
+from warren.components.hold.held_changes import get_held_changes
 from warren.components.link_definitions import federation
 from warren.components.link_definitions.assemble import (
     build_link_definitions,
@@ -38,7 +39,13 @@ from warren.components.shared.kubernetes.network_rules import (
 from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.stack_outputs import serialize_outputs
 from warren.components.state.deployed import read_state_once
-from warren.components.state.resources import Urn, read_property
+from warren.components.state.resources import (
+    OWNED_DEFINITIONS,
+    SECRET,
+    ResourceKey,
+    Urn,
+    read_property,
+)
 from warren.components.topology.owned import (
     OwnedDefinitions,
     OwnedDefinitionsArgs,
@@ -124,6 +131,11 @@ class LinkPair:
             revision: that of all the link object's pairs.
         """
         name = self._choose_name(name)
+        if self.source.is_left_out or self.target.is_left_out:
+            get_held_changes().add_resource(
+                ResourceKey((OWNED_DEFINITIONS, SECRET), f"{name}-{self.target.region}")
+            )
+            return
         self._revision = revision
         ready = [self._create_key(name, parent), *self._create_network_policy(name, parent)]
         sending = self._add_definitions(name, self.source, admitted, parent, [])
@@ -168,7 +180,7 @@ class LinkPair:
             pulumi.ResourceOptions(parent=parent),
         )
         files = {f"{stem}.crt": certificate.certificate, f"{stem}.key": certificate.private_key}
-        return add_link_files(name, self._owner, target, files, parent)
+        return add_link_files(name, self._owner, target, files, parent, {stem: certificate})
 
     def _create_network_policy(self, name: str, parent: pulumi.Resource) -> list[pulumi.Resource]:
         source = self.source.as_peer

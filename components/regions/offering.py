@@ -7,6 +7,7 @@ from dataclasses import replace
 import pulumi
 
 from warren.components.clouds.existing.given import GivenCluster
+from warren.components.hold.outputs import read_held_outputs
 from warren.components.rabbitmq.cluster_reference import (
     ClusterFacts,
     ClusterHandle,
@@ -23,6 +24,9 @@ from warren.components.shared.kubernetes.uid import read_uid
 from warren.components.shared.sdk_internals import list_children
 from warren.components.shared.stack_outputs import serialize_outputs
 from warren.components.state.claims import get_declarations
+
+FACTS = "facts"
+"""The output of a cluster with the entry `cluster` of its reference, which a failover holds."""
 
 
 def offer_region(region: RegionResources, client: ClientOutputs[pulumi.Input[str]]) -> None:
@@ -49,7 +53,7 @@ def _build_handle(
 ) -> ClusterHandle:
     without_vhosts = serialize_outputs(replace(client, vhosts={}))
     entries: dict[str, pulumi.Input[str]] = {
-        "cluster": region.facts.encode(),
+        "cluster": read_held_outputs(region.component).get(FACTS) or region.facts.encode(),
         "ca": region.authority.certificate,
         "client": pulumi.Output.json_dumps(without_vhosts, sort_keys=True),
     }
@@ -58,6 +62,7 @@ def _build_handle(
         entries["agent_config"] = region.agent.configuration.metadata.apply(read_uid)
     handle = ClusterHandle(region.region, entries, region.cloud.provider)
     handle.resource = region.component
+    handle.held_client = region.stack.held_client
     handle.options = region.added_options
     handle.parts = list_children(region.component)
     if spec.has_existing_namespace():

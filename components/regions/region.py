@@ -18,10 +18,12 @@ from warren.components.clouds.dns import (
 )
 from warren.components.clouds.existing.given import GivenCluster
 from warren.components.clouds.region_base import CloudSite
+from warren.components.guards.application_objects import ApplicationObjects
 from warren.components.guards.maintenance import count_brokers, needs_maintenance
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.hold.outage import get_outage
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.link_definitions import (
     list_linked_regions,
 )
@@ -61,6 +63,7 @@ from warren.components.shared.stack_outputs import (
     RegionOutputs,
 )
 from warren.components.state.claims import get_claims
+from warren.components.state.deployed import get_known_state
 
 
 def build_region_cloud(
@@ -102,9 +105,11 @@ class RegionResources:
         authority: the CA of its certificates.
         facts: what a vhost needs to know of it.
         as_reference: the same, with its provider and addresses.
+        application_objects: the user's own objects in its Kubernetes cluster.
         additions: the vhosts and links that the program has added.
         is_in_estate: whether an `Estate` has created it.
         is_deployed: whether the stack's state has it as a `RabbitMQCluster`.
+        is_left_out: whether it is new, and this update is a failover.
     """
 
     agent: Agent
@@ -137,10 +142,18 @@ class RegionResources:
         self.additions = Additions()
         # A mapping, since it also applies to children of components.
         providers = {} if cloud.provider is None else {"kubernetes": cloud.provider}
-        self.inside = pulumi.ResourceOptions(parent=component, providers=providers)
+        is_new = context.cluster_name(region) not in get_known_state().instances
+        self.is_left_out = is_new and get_outage().is_failover
+        self._purpose = Purpose.NEW_CLUSTER if self.is_left_out else Purpose.NONE
+        self.inside = add_purpose(
+            pulumi.ResourceOptions(parent=component, providers=providers), self._purpose
+        )
         after = list(cloud.after) if isinstance(cloud, GivenCluster | CloudSite) else []
         own = pulumi.ResourceOptions(
             parent=component, provider=cloud.provider, depends_on=after or None
+        )
+        self.application_objects = ApplicationObjects(
+            context.resource_name(region), context.cluster_name(region), cloud.provider, after
         )
         self._namespace = create_namespace_or_marker(region, context, spec, mesh, own)
         # Children of a component wait for its dependencies too.
@@ -161,6 +174,8 @@ class RegionResources:
         name = context.resource_name(region)
         linked = [peers[other] for other in list_linked_regions(region, settings.links)]
         fenced = region in fenced_regions(settings.dr)
+        if settings.dr.standby and region in settings.dr.voters:
+            self.application_objects.warn_of_unprepared()
         plugin = None
         if settings.dr.replicates_queues and region in settings.dr.candidates:
             plugin = replication_plugin(watchdog=has_watchdog(settings.dr, region, spec.broker))
@@ -253,6 +268,9 @@ class RegionResources:
         after: list[pulumi.Resource] = []
         if not outage.is_failover or name in outage.outdated:
             after = [self.services.topology.job, *self.broker.ready, *self.additions.jobs]
+        elif self.broker.certificate.is_ending:
+            # That Job is tried again until the brokers have read their new certificate.
+            after = [self.services.topology.job]
         # As a ConfigMap's child it is not among the cluster's resources that `depends_on` waits for. A vhost
         # may wait for those, and this may wait for the vhosts. That ConfigMap waits only for the namespace.
         own = pulumi.ResourceOptions(parent=self.agent.configuration)
@@ -266,7 +284,7 @@ class RegionResources:
     @property
     def added_options(self) -> pulumi.ResourceOptions:
         """The options that another component's objects need in this region."""
-        return build_object_options()
+        return add_purpose(build_object_options(), self._purpose)
 
     def address(self, naming: NamingBase) -> RegionAddress:
         """Returns the region's address, for the DNS zone."""

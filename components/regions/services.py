@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
 import pulumi
@@ -13,6 +13,7 @@ from pulumi_kubernetes import core, meta
 from warren.components.backup import Backup
 from warren.components.clouds import Cloud
 from warren.components.hold.documents import hold_region_document
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.link_definitions import (
     Upstream,
     build_link_definitions,
@@ -76,7 +77,10 @@ def create_services(
     settings = stack.settings.narrow_to_region(region)
     own = settings.regions[region].broker
     name = context.resource_name(region)
-    client = serialize_outputs(stack.build_client_outputs(peers))
+    client = stack.build_client_outputs(peers)
+    # A failover leaves out the Secret of a new user, but computes it too.
+    applications = {**settings.topology.vhosts_by_application_user(), **client.vhosts}
+    client = serialize_outputs(replace(client, vhosts=applications))
     topology = Topology(
         name,
         TopologyArgs(
@@ -88,9 +92,10 @@ def create_services(
             passwords=_select_users(stack.users.passwords_in(region), region, stack),
             certificate_authority=stack.authority.certificate,
             vhosts=tuple(settings.topology.vhosts),
-            applications=settings.topology.vhosts_by_application_user(),
+            applications=applications,
             client=pulumi.Output.from_input(client).apply(parse_client_outputs),
             hashed=tuple(_select_users(stack.users.hashes, region, stack)),
+            held_client=stack.held_client,
         ),
         opts,
     )
@@ -116,7 +121,7 @@ def create_services(
                 labels=Workload("rabbitmq", OUTPUTS_COMPONENT).labels(context, region),
             ),
             string_data={OUTPUTS_KEY: stack.outputs_copy},
-            opts=opts,
+            opts=add_purpose(opts, Purpose.NEEDED),
         )
     return RegionServices(topology)
 

@@ -11,6 +11,7 @@ import pulumi
 
 from warren.components.backup import BackupArgs, ManagedBucket
 from warren.components.backup.copies_hooks import import_copies_backup
+from warren.components.hold.stack_outputs import hold_client, hold_public_outputs, read_held_client
 from warren.components.link_definitions import (
     LinkCertificates,
 )
@@ -95,6 +96,11 @@ class SharedParts:
     def has_former_role_queues(self) -> bool:
         return needs_former_queues(self.context, self.settings.dr)
 
+    @functools.cached_property
+    def held_client(self) -> ClientOutputs[str] | None:
+        """The deployed settings for clients, in a failover."""
+        return read_held_client(self.context, self.settings.dr)
+
     def select_certificates(self, region: str) -> Mapping[str, Certificate]:
         """Returns the certificates of the links that a region runs, by file name."""
         links = self.settings.links
@@ -165,7 +171,7 @@ class SharedParts:
         """Returns what commands need to know of the stack, without passwords."""
         settings = self.settings
         links = zip(self.watched_links, settings.message_links, strict=True)
-        return StackOutputs[pulumi.Input[str]](
+        wanted = StackOutputs[pulumi.Input[str]](
             domain=settings.domain,
             namespace=settings.namespace,
             primary=settings.dr.primary,
@@ -179,6 +185,7 @@ class SharedParts:
             lost=settings.dr.lost,
             declared_by=declared_by,
         )
+        return hold_public_outputs(self.context, settings.dr, wanted)
 
     def build_client_outputs(self, peers: Mapping[str, Peer]) -> ClientOutputs[pulumi.Input[str]]:
         """Returns what clients need to connect, except for credentials. `peers` has all regions."""
@@ -188,7 +195,7 @@ class SharedParts:
         own_certificate = settings.regions[settings.dr.primary].broker.certificate
         if own_certificate is not None:
             name = own_certificate.host_names(name)[0]
-        return ClientOutputs(
+        wanted = ClientOutputs[pulumi.Input[str]](
             global_=Endpoint(name, primary.port, name, primary.heartbeat, primary.protocols),
             regions={
                 region: peer.endpoint
@@ -200,6 +207,7 @@ class SharedParts:
             name_servers=self.name_servers if name == self.context.global_name else [],
             global_ca=None if own_certificate is None else own_certificate.ca or PUBLIC_CA,
         )
+        return hold_client(self.held_client, settings.dr.primary, wanted)
 
 
 def encode_public_outputs(outputs: StackOutputs[pulumi.Input[str]]) -> pulumi.Output[str]:

@@ -15,10 +15,11 @@ from typing import cast
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.hold.documents import hold_job_pod
 from warren.components.hold.ending import describe_held_changes
-from warren.components.hold.outage import ROLES_ANNOTATION, get_outage
-from warren.components.rabbitmq.broker.job_pod import RETRIED
+from warren.components.hold.job_pods import hold_job_pod
+from warren.components.hold.outage import ROLES_ANNOTATION, SUMMARY, get_outage
+from warren.components.hold.purposes import Purpose, add_purpose
+from warren.components.rabbitmq.broker.job_pod import RETRIED, URGENT_CPU
 from warren.components.rabbitmq.broker.names import PRIMARY_PORT, BrokerNames
 from warren.components.settings import Settings
 from warren.components.settings.models.broker.broker import Broker
@@ -29,7 +30,8 @@ from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.kubernetes import Workload, pack_erlang_program
 from warren.components.shared.sdk_internals import has_stack_resource
 from warren.components.state.deployed import get_known_state
-from warren.components.state.resources import PROMOTION
+from warren.components.state.receipts import RECEIPT, build_receipt, read_receipt
+from warren.components.state.resources import JOB, PROMOTION, ResourceKey
 from warren.components.topology.job import build_job_spec, mount_annotation
 
 _JOB = Workload("rabbitmq", "promotion")
@@ -37,12 +39,6 @@ _MODULES = [
     f"warren_topology_{name}.erl"
     for name in ("reconcile", "promotion", "document", "http", "log", "terms")
 ]
-_CPU = "100m"
-"""On a busy node, the request decides how long the compiler takes."""
-
-_SUMMARY = "warren_failover"
-"""The stack's output that says how a failover has ended. Pulumi prints outputs last, and its diagnostics in
-no order."""
 
 
 def needs_promotion(region: str, dr: Dr) -> bool:
@@ -65,15 +61,20 @@ class Promotion(pulumi.ComponentResource):
         after: Sequence[pulumi.Resource],
         opts: pulumi.ResourceOptions,
     ) -> None:
-        super().__init__(PROMOTION, name, None, opts)
+        super().__init__(PROMOTION, name, None, add_purpose(opts, Purpose.NEEDED))
         self._name_in_state = name
         self._dr = settings.dr
         self._names = BrokerNames(context.namespace)
         self._labels = _JOB.labels(context, settings.dr.primary)
-        job = self._create_job(settings.regions[settings.dr.primary].broker, after)
-        self.register_outputs(self._summarize_failover(job))
+        earlier = read_receipt(get_known_state(), PROMOTION, name) or ""
+        job = self._create_job(settings.regions[settings.dr.primary].broker, after, earlier)
+        receipt = earlier if job is None else build_receipt(job, _render_roles(self._dr), earlier)
+        self.register_outputs({RECEIPT: receipt, **self._summarize_failover(job)})
 
-    def _create_job(self, broker: Broker, after: Sequence[pulumi.Resource]) -> batch.v1.Job:
+    def _create_job(
+        self, broker: Broker, after: Sequence[pulumi.Resource], receipt: str
+    ) -> batch.v1.Job | None:
+        """Creates the Job, unless it has declared these roles, and has vanished since."""
         name = f"{self._name_in_state}-promotion"
         files = pack_erlang_program("warren_topology", only=_MODULES)
         program = self._name_object(json.dumps(files))
@@ -84,6 +85,11 @@ class Promotion(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions(parent=self, delete_before_replace=True),
         )
         document = _render_roles(self._dr)
+        if (
+            receipt == document
+            and ResourceKey((PROMOTION, JOB), name) not in get_known_state().objects
+        ):
+            return None
         spec = build_job_spec(
             broker,
             self._names,
@@ -91,7 +97,7 @@ class Promotion(pulumi.ComponentResource):
             mount_annotation(ROLES_ANNOTATION),
             {ROLES_ANNOTATION: document},
             program=program,
-            cpu=_CPU,
+            cpu=URGENT_CPU,
         )
         spec.backoff_limit = 0  # a passed epoch is final, and somebody waits for the answer
         return batch.v1.Job(
@@ -113,28 +119,28 @@ class Promotion(pulumi.ComponentResource):
             name=name, namespace=self._names.namespace, labels=self._labels, annotations=annotations
         )
 
-    def _summarize_failover(self, job: batch.v1.Job) -> dict[str, pulumi.Input[str]]:
+    def _summarize_failover(self, job: batch.v1.Job | None) -> dict[str, pulumi.Input[str]]:
         """Exports the summary, and returns the component's outputs.
 
         Later updates with the same roles repeat the summary, so that their previews are empty.
         """
         state = get_known_state()
         text = _describe_result(self._dr)
-        if get_outage().is_failover and self._dr.lost:
+        if job and get_outage().is_failover and self._dr.lost:
             # The status of a failed Job is unknown, and so is that in a preview.
             result = job.status.apply(
                 lambda status: text if status and status.succeeded else cast("str", pulumi.UNKNOWN)
             )
             held = pulumi.Output.from_input(describe_held_changes(state))
             summary = pulumi.Output.all(result, held).apply(_split_lines)
-        elif any(outputs.get(_SUMMARY) == text for outputs in state.outputs.values()):
+        elif any(outputs.get(SUMMARY) == text for outputs in state.outputs.values()):
             result = text
             summary = _split_lines([text])
         else:
             return {}
         if has_stack_resource() and not state.skips_lost:
-            pulumi.export(_SUMMARY, summary)
-        return {_SUMMARY: result}
+            pulumi.export(SUMMARY, summary)
+        return {SUMMARY: result}
 
 
 def _render_roles(dr: Dr) -> str:

@@ -127,6 +127,21 @@ async def fetch_resource_state(urn: str) -> Mapping[str, Any]:
     return decode_value(answer["state"]) if "state" in answer else {}
 
 
+async def is_registered(urn: str) -> bool:
+    """Returns whether this run has registered a resource so far."""
+    try:
+        return "state" in await invoke_engine("pulumi:pulumi:getResource", {"urn": urn})
+    except InvokeError as error:
+        if "unknown resource" in str(error):
+            return False
+        raise
+
+
+def watch_resources(watch: Callable[[pulumi.ResourceTransformationArgs], None]) -> None:
+    """Shows a function each later resource, except for the children of components that exist already."""
+    _import_name("runtime", "register_stack_transformation")(watch)
+
+
 def has_stack_resource() -> bool:
     """Returns False in a component that a program in another language has asked for."""
     return _get_stack_resource() is not None

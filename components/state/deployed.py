@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import functools
 import json
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -19,6 +19,11 @@ from warren.components.shared.context import Context
 from warren.components.shared.document_compression import unpacked
 from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIPS_LOST, UNCHANGED
 from warren.components.shared.kubernetes.workload import INSTANCE
+from warren.components.state.application_objects import (
+    ApplicationObject,
+    is_kubernetes_object,
+    parse_application_objects,
+)
 from warren.components.state.export import ExportError, export_deployment
 from warren.components.state.ownership import is_own_resource, may_be_own
 from warren.components.state.records import ResourceRecord, parse_records
@@ -68,6 +73,7 @@ class DeployedState:
         unchanged: the URNs of the resources that this update is known not to change.
         unfinished: what earlier updates have left undone.
         records: how the providers' resources were registered, by URN; none if the export has failed.
+        application_objects: the Kubernetes objects of others, likewise.
     """
 
     outputs: Mapping[str, Mapping[str, Any]]
@@ -75,6 +81,7 @@ class DeployedState:
     unchanged: Collection[str] = ()
     unfinished: Unfinished = field(default_factory=Unfinished)
     records: Mapping[str, ResourceRecord] = field(default_factory=dict[str, ResourceRecord])
+    application_objects: Sequence[ApplicationObject] = ()
 
     @functools.cached_property
     def objects(self) -> Mapping[ResourceKey, str]:
@@ -109,6 +116,14 @@ class DeployedState:
     def find_outputs(self, key: ResourceKey) -> Mapping[str, Any]:
         """Returns the outputs of the resource with a short key; none if the state lacks it."""
         return self.outputs.get(self.objects.get(key, ""), {})
+
+    def find_component(self, type_: str, name: str) -> Mapping[str, Any]:
+        """Returns the outputs that a component has registered, whatever its parent."""
+        return self._outputs_by_name.get((type_, name), {})
+
+    @functools.cached_property
+    def _outputs_by_name(self) -> Mapping[tuple[str, str], Mapping[str, Any]]:
+        return {(key.type, key.name): self.outputs[urn] for key, urn in self.objects.items()}
 
     def find_inputs(self, key: ResourceKey) -> Mapping[str, Any]:
         """Returns its inputs likewise. The Kubernetes provider has a copy whose secrets can be read."""
@@ -200,8 +215,13 @@ def read_state() -> DeployedState | None:
     if failure:
         return replace(state, unfinished=guess_unfinished(state.outputs, failure))
     unfinished = parse_unfinished(deployment, state.outputs)
-    records = {} if unfinished.failure else parse_records(_index_resources(deployment))
-    return replace(state, unfinished=unfinished, records=records)
+    resources = {} if unfinished.failure else _index_resources(deployment)
+    return replace(
+        state,
+        unfinished=unfinished,
+        records=parse_records(resources),
+        application_objects=parse_application_objects(resources, state.outputs),
+    )
 
 
 def _ask_engine(stack: str) -> DeployedState | None:
@@ -214,11 +234,17 @@ def _ask_engine(stack: str) -> DeployedState | None:
             raise
         return None
     if DOCUMENTS in answer:
-        documents = _select_own(_decode_resources(answer[DOCUMENTS]))
+        documents = _select_own(_decode_resources(answer[DOCUMENTS], may_be_own))
         sdk_internals.get_run_values()[DOCUMENTS] = DeployedState(documents)
     if "outputs" not in answer:
         return None
-    resources = _decode_resources(answer["outputs"])
+    resources = _decode_resources(answer["outputs"], may_be_own)
+    # Pulumi's own engine names no provider, so there the export has them.
+    objects = (
+        {}
+        if sdk_internals.is_run_by_pulumi()
+        else _decode_resources(answer["outputs"], is_kubernetes_object)
+    )
     outputs = _select_own(resources)
     unchanged = sdk_internals.decode_value(answer[UNCHANGED]) if UNCHANGED in answer else ()
     return DeployedState(
@@ -226,14 +252,17 @@ def _ask_engine(stack: str) -> DeployedState | None:
         SKIPS_LOST in answer,
         tuple(outputs.keys() & {*unchanged}),
         records=parse_records(resources),
+        application_objects=parse_application_objects(objects, outputs),
     )
 
 
-def _decode_resources(resources: Any) -> dict[str, Mapping[str, Any]]:
+def _decode_resources(
+    resources: Any, is_wanted: Callable[[Urn], bool]
+) -> dict[str, Mapping[str, Any]]:
     return {
         urn: sdk_internals.decode_value(item)
         for urn, item in sorted(resources.struct_value.fields.items())
-        if may_be_own(Urn.parse(urn))
+        if is_wanted(Urn.parse(urn))
     }
 
 

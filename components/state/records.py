@@ -31,7 +31,7 @@ def parse_records(resources: Mapping[str, Mapping[str, Any]]) -> dict[str, Resou
     return {
         urn: ResourceRecord(
             inputs=resource.get("inputs") or {},
-            provider=_name_provider(resource.get("provider")),
+            provider=name_provider(resource.get("provider")),
             dependencies=resource.get("dependencies") or (),
             protect=bool(resource.get("protect")),
             retain_on_delete=bool(resource.get("retainOnDelete")),
@@ -41,6 +41,6 @@ def parse_records(resources: Mapping[str, Mapping[str, Any]]) -> dict[str, Resou
     }
 
 
-def _name_provider(reference: str | None) -> str:
+def name_provider(reference: str | None) -> str:
     """Pulumi's references end with the provider's ID, and those of the embedded engine do not."""
     return Urn.parse(reference).name.rsplit("::", 1)[0] if reference else ""

@@ -6,7 +6,12 @@ from collections.abc import Mapping
 
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.rabbitmq.broker.job_pod import JOB_ENV, build_job_container, build_job_pod
+from warren.components.rabbitmq.broker.job_pod import (
+    JOB_CPU,
+    JOB_ENV,
+    build_job_container,
+    build_job_pod,
+)
 from warren.components.rabbitmq.broker.names import MANAGEMENT_PORT, BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
 from warren.components.settings.models.broker.broker import Broker
@@ -50,7 +55,7 @@ def build_job_spec(
     annotations: Mapping[str, str] | None = None,
     *,
     program: str = PROGRAM_CONFIG_MAP,
-    cpu: str = "20m",
+    cpu: str = JOB_CPU,
 ) -> batch.v1.JobSpecArgs:
     """Returns the Job's spec. Its pod runs in the broker's image.
 

@@ -10,7 +10,7 @@ import functools
 import hashlib
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -19,10 +19,12 @@ import pulumi_random as random
 from pulumi_kubernetes import batch, core, helm, meta
 
 from warren.components.hold.documents import (
-    hold_job_pod,
     hold_owner_document,
     hold_secret_name,
 )
+from warren.components.hold.held_resources import is_deployed
+from warren.components.hold.job_pods import hold_job_pod
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHandle
@@ -32,9 +34,16 @@ from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.inputs import drop_dependencies, mark_missing_as_unknown
 from warren.components.state.deployed import get_known_state
 from warren.components.state.origin import get_running_origin
+from warren.components.state.receipts import (
+    RECEIPT,
+    build_receipt,
+    read_applied_digest,
+    read_pod_annotation,
+)
 from warren.components.state.resources import (
     DIGEST_ANNOTATION,
     OWNED_DEFINITIONS,
+    SECRET,
     ResourceKey,
     read_property,
 )
@@ -51,6 +60,8 @@ from warren.components.topology.release_name import choose_release_name
 
 _REMOVAL = "warren.dev/removal"
 _DELETED_FIRST = "warren.dev/deleted-first"
+_POD = ("metadata", "spec.template.spec", "spec.template.metadata.labels")
+"""All of the Job but the digest of its document."""
 _LOG_SECONDS = 24 * 60 * 60
 """How long the Job that has removed an owner stays, for its log."""
 
@@ -113,6 +124,7 @@ class OwnedDefinitionsArgs:
         on_removal: keys of `owner` for the removal alone.
         agent_configuration: what the cluster's agents should also measure.
         has_given_password: whether the document has a password, or its hash, that could be guessed.
+        needed_users: the users that a failover adds to the deployed document.
     """
 
     owner: OwnerName
@@ -122,6 +134,7 @@ class OwnedDefinitionsArgs:
     always: Mapping[str, Any] = field(default_factory=dict[str, Any])
     on_removal: Mapping[str, Any] = field(default_factory=dict[str, Any])
     has_given_password: bool = False
+    needed_users: pulumi.Input[Collection[str]] = ()
 
 
 class OwnedDefinitions(pulumi.ComponentResource):
@@ -139,7 +152,7 @@ class OwnedDefinitions(pulumi.ComponentResource):
     def __init__(
         self, name: str, args: OwnedDefinitionsArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__(OWNED_DEFINITIONS, name, None, opts)
+        super().__init__(OWNED_DEFINITIONS, name, None, add_purpose(opts, Purpose.DEFINITIONS))
         self._args, facts = args, args.cluster.facts
         self._namespace = facts.apply(lambda known: known.context.namespace)
         self._labels = facts.apply(lambda known: JOB.labels(known.context, known.region))
@@ -148,30 +161,42 @@ class OwnedDefinitions(pulumi.ComponentResource):
         text = pulumi.Output.all(args.document, salt).apply(
             lambda known: _render_document(known[0], {**owner, **known[1]})
         )
-        text = hold_owner_document(name, text)
+        text = hold_owner_document(name, text, args.needed_users)
         self._secret_name = hold_secret_name(name, args.owner.object_name)
         secret = core.v1.Secret(
             name,
             metadata=self._build_metadata(name=self._secret_name),
             string_data={DOCUMENT_FILE: pulumi.Output.secret(text.apply(pack_document))},
-            opts=pulumi.ResourceOptions(parent=self),
+            opts=add_purpose(pulumi.ResourceOptions(parent=self), Purpose.FOLLOWS_ROLES),
         )
         # Before the Job, so that what a failed Job has created is removed too.
         removal = self._create_removal(name, json.dumps({"owner": {**owner, **args.on_removal}}))
         digest = pulumi.Output.unsecret(text.apply(compute_digest))
-        self.job = batch.v1.Job(
-            _name_job(name, args.owner),
-            metadata=self._build_metadata(annotations={**RETRIED, _DELETED_FIRST: "true"}),
-            spec=pulumi.Output.all(facts, digest).apply(lambda known: self._build_spec(*known)),
-            opts=pulumi.ResourceOptions(
-                parent=self,
-                depends_on=[secret, removal],
-                delete_before_replace=_can_delete_first(_name_job(name, args.owner)),
-            ),
-        )
+        self.job = self._create_job(name, digest, [secret, removal])
         self.applied = pulumi.Output.all(removal.urn, drop_dependencies(self.job.urn))
         self._add_agent_configuration(name)
-        self.register_outputs({})
+        done = self.job.spec.apply(lambda spec: read_pod_annotation(spec, DIGEST_ANNOTATION))
+        earlier = read_applied_digest(get_known_state(), name)
+        self.register_outputs({RECEIPT: build_receipt(self.job, done, earlier)})
+
+    def _create_job(
+        self, name: str, digest: pulumi.Output[str], after: Sequence[pulumi.Resource]
+    ) -> batch.v1.Job:
+        job = _name_job(name, self._args.owner)
+        opts = pulumi.ResourceOptions(
+            parent=self, depends_on=after, delete_before_replace=_can_delete_first(job)
+        )
+        # It runs in a failover wherever its document is deployed, also after it has vanished.
+        if is_deployed(ResourceKey((OWNED_DEFINITIONS, SECRET), name), get_known_state()):
+            opts = add_purpose(opts, Purpose.NEEDED, held=_POD)
+        return batch.v1.Job(
+            job,
+            metadata=self._build_metadata(annotations={**RETRIED, _DELETED_FIRST: "true"}),
+            spec=pulumi.Output.all(self._args.cluster.facts, digest).apply(
+                lambda known: self._build_spec(*known)
+            ),
+            opts=opts,
+        )
 
     def _create_salt(self, name: str) -> pulumi.Output[str]:
         options = pulumi.ResourceOptions(parent=self)

@@ -11,11 +11,13 @@ import hashlib
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.hold.documents import hold_job_pod
+from warren.components.hold.job_pods import hold_job_pod
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker.broker import Broker
 from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
@@ -23,11 +25,13 @@ from warren.components.settings.models.topology.users import ADMIN
 from warren.components.shared.client_settings import ClientOutputs
 from warren.components.shared.context import Context
 from warren.components.shared.document_compression import pack_document
+from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.kubernetes import (
     pack_erlang_program,
     read_copies_modules,
 )
 from warren.components.state.deployed import get_known_state, read_document_text
+from warren.components.state.receipts import RECEIPT, build_receipt, read_receipt
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.state.resources import SECRET, TOPOLOGY, ResourceKey, read_property
 from warren.components.topology.job import JOB, PROGRAM_CONFIG_MAP, build_job_spec, mount_document
@@ -35,6 +39,7 @@ from warren.components.topology.user_secrets import (
     UserSecretsArgs,
     build_secret_entries,
     create_user_secrets,
+    hold_brokers_settings,
 )
 
 
@@ -60,6 +65,7 @@ class TopologyArgs:
         applications: vhosts that each application's user has permissions in, by user.
         client: connection settings for clients, for the users' Secrets.
         hashed: users whose password only the applications know; their Secrets have none.
+        held_client: the deployed settings for clients, in a failover.
     """
 
     context: Context
@@ -73,6 +79,7 @@ class TopologyArgs:
     applications: Mapping[str, Sequence[str]]
     client: pulumi.Output[ClientOutputs[str]]
     hashed: Sequence[str] = ()
+    held_client: ClientOutputs[str] | None = None
 
 
 class Topology(pulumi.ComponentResource):
@@ -95,7 +102,7 @@ class Topology(pulumi.ComponentResource):
         super().__init__(TOPOLOGY, name, None, opts)
         self._args = args
         self._labels = JOB.labels(args.context, args.region)
-        child = pulumi.ResourceOptions(parent=self)
+        for_roles = add_purpose(pulumi.ResourceOptions(parent=self), Purpose.NEEDED)
         sources = read_topology_program()
         self.digest = pulumi.Output.unsecret(args.document.apply(_compute_digest))
         secrets = self._build_user_secrets_args()
@@ -109,24 +116,44 @@ class Topology(pulumi.ComponentResource):
             f"{name}-definitions",
             metadata=self._build_metadata("rabbitmq-definitions"),
             string_data={"definitions.json": args.document.apply(pack_document)},
-            opts=child,
+            opts=for_roles,
         )
         script = core.v1.ConfigMap(
             f"{name}-reconcile",
             metadata=self._build_metadata(PROGRAM_CONFIG_MAP),
             data=sources,
-            opts=child,
+            opts=for_roles,
         )
         self.job = self._create_job(
             name,
-            pulumi.ResourceOptions(
-                parent=self,
-                depends_on=[*args.broker.ready, document, script, users[ADMIN]],
-                # Delete the old Job first, since its name returns with an old document.
-                delete_before_replace=True,
+            for_roles.merge(
+                pulumi.ResourceOptions(
+                    depends_on=[*args.broker.ready, document, script, users[ADMIN]],
+                    # Delete the old Job first, since its name returns with an old document.
+                    delete_before_replace=True,
+                )
             ),
         )
-        self.register_outputs({"digest": self.digest})
+        self.register_outputs({"digest": self.digest, RECEIPT: self._build_receipt(name)})
+
+    def _build_receipt(self, name: str) -> pulumi.Output[str]:
+        """The Job of a lost region is that of an earlier document."""
+
+        def digest_document(values: list[Any]) -> str | None:
+            metadata, document = values
+            is_current = _compute_digest(document) in (read_property(metadata, "name") or "")
+            return compute_digest(document) if is_current else None
+
+        done = pulumi.Output.all(self.job.metadata, self._args.document).apply(digest_document)
+        state = get_known_state()
+        earlier = read_receipt(state, TOPOLOGY, name)
+        if earlier is None:
+            earlier = (
+                compute_digest(_read_deployed_document(name))
+                if state.has_succeeded(_locate_job(name))
+                else ""
+            )
+        return pulumi.Output.unsecret(build_receipt(self.job, done, earlier))
 
     def _build_metadata(
         self, name: pulumi.Input[str], annotations: Mapping[str, str] | None = None
@@ -140,7 +167,7 @@ class Topology(pulumi.ComponentResource):
 
     def _build_user_secrets_args(self) -> UserSecretsArgs:
         args = self._args
-        return UserSecretsArgs(
+        secrets = UserSecretsArgs(
             namespace=args.context.namespace,
             labels=self._labels,
             host=f"{args.broker.names.client_service}.{args.context.namespace}.svc",
@@ -153,6 +180,7 @@ class Topology(pulumi.ComponentResource):
             hashed=args.hashed,
             global_ca=args.settings.certificate.ca if args.settings.certificate else None,
         )
+        return hold_brokers_settings(secrets, args.held_client, args.region)
 
     def _create_job(self, name: str, opts: pulumi.ResourceOptions) -> batch.v1.Job:
         args = self._args
@@ -172,10 +200,21 @@ class Topology(pulumi.ComponentResource):
 def has_applied_document(region: str) -> bool:
     """Returns whether this release's Job has applied the document that the state has for a region."""
     state = get_known_state()
-    secret = state.find_outputs(ResourceKey((TOPOLOGY, SECRET), f"{region}-definitions"))
-    job = ResourceKey((TOPOLOGY, JOB_TYPE), f"{region}-topology")
+    job = _locate_job(region)
+    document = _read_deployed_document(region)
+    if job not in state.objects:
+        return read_receipt(state, TOPOLOGY, region) == compute_digest(document)
     job_name = read_property(state.find_outputs(job), "metadata", "name") or ""
-    return state.has_succeeded(job) and _compute_digest(read_document_text(secret)) in job_name
+    return state.has_succeeded(job) and _compute_digest(document) in job_name
+
+
+def _locate_job(region: str) -> ResourceKey:
+    return ResourceKey((TOPOLOGY, JOB_TYPE), f"{region}-topology")
+
+
+def _read_deployed_document(region: str) -> str:
+    secret = ResourceKey((TOPOLOGY, SECRET), f"{region}-definitions")
+    return read_document_text(get_known_state().find_outputs(secret))
 
 
 def _compute_digest(document: str) -> str:

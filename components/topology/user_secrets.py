@@ -8,16 +8,18 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import pulumi
 from pulumi_kubernetes import core, meta
 
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker.names import AMQPS_PORT
-from warren.components.settings.models.topology.users import object_name, user_secret_name
+from warren.components.settings.models.topology.users import ADMIN, object_name, user_secret_name
 from warren.components.shared.client_settings import (
     CLIENT_KEY,
+    PUBLIC_CA,
     ClientOutputs,
     Endpoint,
     build_amqp_uri,
@@ -54,6 +56,20 @@ class UserSecretsArgs:
     client: pulumi.Output[ClientOutputs[str]]
     hashed: Sequence[str] = ()
     global_ca: str | None = None
+
+
+def hold_brokers_settings(
+    args: UserSecretsArgs, held: ClientOutputs[str] | None, region: str
+) -> UserSecretsArgs:
+    """Returns the arguments with the heartbeat and the CA of the running brokers.
+
+    Args:
+        held: the deployed settings for clients; None outside a failover.
+    """
+    if held is None or region not in held.regions:
+        return args
+    global_ca = None if held.global_ca == PUBLIC_CA else held.global_ca
+    return replace(args, heartbeat=held.regions[region].heartbeat, global_ca=global_ca)
 
 
 def build_secret_entries(args: UserSecretsArgs) -> dict[str, dict[str, pulumi.Input[str]]]:
@@ -96,10 +112,17 @@ def create_user_secrets(
             ),
             type=TYPE,
             string_data=dict(content),
-            opts=opts,
+            opts=add_purpose(opts, _choose_purpose(user, args)),
         )
         for user, content in contents.items()
     }
+
+
+def _choose_purpose(user: str, args: UserSecretsArgs) -> Purpose:
+    """An application's Secret has the primary's address. The topology Job logs in by admin's."""
+    if user in args.applications:
+        return Purpose.FOLLOWS_ROLES | Purpose.DEFINITIONS
+    return Purpose.NONE if user == ADMIN else Purpose.DEFINITIONS
 
 
 def _build_application_entries(

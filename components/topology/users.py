@@ -15,6 +15,7 @@ import pulumi_random as random
 
 from warren.components.settings.models.topology.users import ADMIN, MONITORING, User, object_name
 from warren.components.shared.inputs import mark_missing_as_unknown
+from warren.components.state.resources import USERS
 from warren.components.topology.passwords import render_boot_definitions
 
 
@@ -76,7 +77,7 @@ class Users(pulumi.ComponentResource):
                 "missing in "
                 "UsersArgs.given; pass the result of components.settings.running.given_passwords"
             )
-        super().__init__("warren:topology:Users", name, None, opts)
+        super().__init__(USERS, name, None, opts)
         self.roles = add_builtin_users(args.declared)
         self.shared = {
             user: pulumi.Output.secret(args.given[user])

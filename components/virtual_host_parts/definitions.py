@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast
@@ -12,10 +11,11 @@ import pulumi
 from warren.components.failover.group import FailoverGroup
 from warren.components.failover.omitted_standbys import OmittedMembers, warn_of_omitted_regions
 from warren.components.guards.in_effect import check_vhost_topology
-from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.hold.held_changes import get_held_changes
+from warren.components.hold.outage import get_outage
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.cluster_reference import (
     ClusterFacts,
-    ClusterHandle,
 )
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.region import RegionResources
@@ -43,14 +43,13 @@ from warren.components.settings.validation.suggestions import describe_undeclare
 from warren.components.shared.argument_names import use_wording
 from warren.components.shared.internals import get_internals
 from warren.components.shared.sdk_internals import list_children
-from warren.components.shared.stack_outputs import parse_client_outputs
 from warren.components.state.claims import get_claims
 from warren.components.state.identity import Identity
+from warren.components.state.resources import OWNED_DEFINITIONS, SECRET, ResourceKey
 from warren.components.topology.declared import render_declared
 from warren.components.topology.given_passwords import check_passwords
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.owner_revision import build_vhost_revision
-from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
 from warren.components.topology.users import Users, UsersArgs
 from warren.components.virtual_host_parts.arguments import (
     Cluster,
@@ -61,6 +60,8 @@ from warren.components.virtual_host_parts.arguments import (
     validate_clusters,
     validate_users,
 )
+from warren.components.virtual_host_parts.credentials import Login
+from warren.components.virtual_host_parts.logins import Logins
 
 _CONVERSION = "convert_classic_queues"
 
@@ -78,6 +79,7 @@ class VhostDefinitions:
         links: the links that the program has added so far, by name.
         roles: the roles that those links were validated with.
         parts: its resources, without those that a caller adds.
+        logins: its users in its clusters, after `create`.
 
     Raises:
         ArgumentError: the arguments are wrong.
@@ -135,9 +137,30 @@ class VhostDefinitions:
             UsersArgs(self._own_users, [], self._passwords, self.topology.password_generations),
             pulumi.ResourceOptions(parent=component),
         )
-        self._applied = {name: self._add_to_cluster(name, component) for name in self.clusters}
+        self._component = component
+        handles = {name: refer_to(cluster) for name, cluster in self.clusters.items()}
+        self.logins = Logins(self._identity.name, handles, self._describe_logins())
+        for name in self.clusters:
+            self._tell_region(name)
+            if name in self.logins.deployed or not get_outage().holds_definitions:
+                self._add_to_cluster(name, Purpose.NONE)
+            else:
+                secret = ResourceKey((OWNED_DEFINITIONS, SECRET), f"{self._identity.name}-{name}")
+                get_held_changes().add_resource(secret)
         self.parts = list_children(component)
         get_claims().additions += self.parts
+
+    def request_login(self, user: str, cluster: str) -> None:
+        """Has a failover create a login that the program hands out, with its vhost if that is new."""
+        if user in self._lenders:
+            self._lenders[user].request_login(user, cluster)
+        self.logins.requested.add(user)
+        candidates = self.regions[cluster].facts.candidates if cluster in self.regions else ()
+        for name in sorted(
+            {cluster, *candidates} & (self.clusters.keys() - self.logins.applied.keys())
+        ):
+            self._add_to_cluster(name, Purpose.NEEDED)
+            get_claims().additions.append(self.logins.applied[name])
 
     def log_warnings(self, component: pulumi.Resource) -> None:
         without_failover = [
@@ -160,11 +183,14 @@ class VhostDefinitions:
             if value not in known:
                 finding = (key, describe_undeclared(key, value, known))
                 raise build_argument_error("VirtualHost.credentials", self.vhost, [finding])
-        entries = reference.facts.apply(
-            lambda facts: self._build_secret_entries(user, reference, facts)
-        )
-        applied = self._applied[reference.name].applied
-        return pulumi.Output.secret(applied.apply(lambda _: entries))
+        self.request_login(user, reference.name)
+        return self.logins.build_credentials(user, reference.name)
+
+    def _describe_logins(self) -> dict[str, Login]:
+        return {
+            user: Login(user, vhosts, self._lenders.get(user, self)._users.shared.get(user))
+            for user, vhosts in self.topology.vhosts_by_application_user().items()
+        }
 
     def _index_clusters(self, clusters: Sequence[Cluster]) -> None:
         self.clusters = {refer_to(cluster).name: cluster for cluster in clusters}
@@ -267,14 +293,16 @@ class VhostDefinitions:
                     f"is already declared in {key}; write another name, or name its vhost in users_from",
                 )
 
-    def _add_to_cluster(self, name: str, component: pulumi.Resource) -> OwnedDefinitions:
-        reference = refer_to(self.clusters[name])
-        region = self.regions.get(name)
-        topology = topology_in_region(self.topology, name)
-        if region:
+    def _tell_region(self, name: str) -> None:
+        if region := self.regions.get(name):
+            topology = topology_in_region(self.topology, name)
             region.additions.vhosts |= topology.vhosts
             region.additions.users |= set(topology.users)
-            region.additions.warn_if_unwatched(component)
+            region.additions.warn_if_unwatched(self._component)
+
+    def _add_to_cluster(self, name: str, purpose: Purpose) -> None:
+        reference = refer_to(self.clusters[name])
+        topology = topology_in_region(self.topology, name)
         known = pulumi.Output.all(
             reference.facts, self._users.shared, self._users.hashes, self._checked
         )
@@ -289,6 +317,7 @@ class VhostDefinitions:
                 document=document,
                 agent_configuration=build_agent_configuration(reference.name, topology, []),
                 has_given_password=bool(self._passwords),
+                needed_users=self.logins.list_needed_users(name),
                 always={
                     "operators": BUILT_IN_USERS,
                     **({"regional": True} if self._elsewhere else {}),
@@ -298,11 +327,11 @@ class VhostDefinitions:
                     "force_destroy": [self.vhost] if self._is_destroy_forced else [],
                 },
             ),
-            reference.build_options(component),
+            add_purpose(reference.build_options(self._component), purpose),
         )
-        if region:
-            region.additions.jobs.append(applied.job)
-        return applied
+        self.logins.applied[name] = applied
+        if name in self.regions:
+            self.regions[name].additions.jobs.append(applied.job)
 
     def _render_document(
         self,
@@ -330,27 +359,3 @@ class VhostDefinitions:
             **documents[cluster],
             "owner": {"revision": build_vhost_revision(group, documents, excluded)},
         }
-
-    def _build_secret_entries(
-        self, user: str, reference: ClusterHandle, facts: ClusterFacts
-    ) -> pulumi.Output[Mapping[str, str]]:
-        names = BrokerNames(facts.context.namespace)
-        applications = self.topology.vhosts_by_application_user()
-        certificate = facts.broker.certificate
-        users = self._lenders.get(user, self)._users
-        args = UserSecretsArgs(
-            namespace=names.namespace,
-            labels={},
-            host=f"{names.client_service}.{names.namespace}.svc",
-            heartbeat=facts.broker.configuration.heartbeat,
-            passwords={key: value for key, value in users.shared.items() if key == user},
-            certificate_authority=reference.read("ca"),
-            vhosts=(self.vhost,),
-            applications=applications,
-            client=reference.read("client").apply(
-                lambda client: parse_client_outputs({**json.loads(client), "vhosts": applications})
-            ),
-            hashed=[user] if user in users.hashes else [],
-            global_ca=certificate.ca if certificate else None,
-        )
-        return pulumi.Output.from_input(cast("Mapping[str, str]", build_secret_entries(args)[user]))

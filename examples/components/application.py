@@ -21,14 +21,16 @@ shop = VirtualHost(
     passwords={"worker": config.require_secret("password")},
 )
 
+# These options have the cluster's provider, and leave the objects alone while east is lost.
+in_east = east.resource_options()
 # The brokers' network policies let in the pods of namespaces with the first label.
 labels = {"warren/client": "true", "pod-security.kubernetes.io/enforce": "restricted"}
-namespace = core.v1.Namespace("orders", metadata={"labels": labels}, opts=on_cluster)
+namespace = core.v1.Namespace("orders", metadata={"labels": labels}, opts=in_east)
 secret = core.v1.Secret(
     "rabbitmq",
     metadata={"namespace": namespace.metadata.name},
     string_data=shop.credentials("worker", east),
-    opts=on_cluster,
+    opts=in_east,
 )
 container: core.v1.ContainerArgsDict = {
     "name": "worker",
@@ -57,5 +59,5 @@ apps.v1.Deployment(
             },
         },
     },
-    opts=on_cluster,
+    opts=in_east,
 )

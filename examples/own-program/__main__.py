@@ -29,4 +29,4 @@ mq.ShovelLink(
     source_exchange="billing",
     destination_queue="invoices",
 )
-deploy_worker("worker", shop.credentials("worker", west), on_west)
+deploy_worker("worker", shop.credentials("worker", west), west.resource_options())

@@ -13,7 +13,7 @@ from scripts.components.catalog import (
     read_text,
 )
 from scripts.tables import format_row, render_key_rows
-from warren.components import ClusterReference, VirtualHost
+from warren.components import ClusterReference, RabbitMQCluster, VirtualHost
 from warren.components.settings import Settings
 from warren.components.shared.stack_outputs import RegionOutputs, StackOutputs
 
@@ -86,6 +86,8 @@ def _render_component(component: Component) -> Iterator[str]:
         yield "\n".join([*rows, ""])
     if component.name == "VirtualHost":
         yield _render_text(f"`credentials(user, cluster)`: {read_text(VirtualHost.credentials)}")
+    if component.name == "RabbitMQCluster":
+        yield _render_text(f"`resource_options()`: {read_text(RabbitMQCluster.resource_options)}")
 
 
 def _format_type(member: Entry) -> str:

@@ -61,6 +61,7 @@ def write_roles(
     keep: bool,
     there: str = "",
     without: Sequence[str] = (),
+    is_open: bool = True,
 ) -> StackFileChange:
     """Writes the roles. A failure is only reported, since the promotion is done.
 
@@ -71,10 +72,11 @@ def write_roles(
         keep: print the change instead of writing it.
         there: the old primary after a planned change; it is removed from `dr.lost`.
         without: further regions that are lost.
+        is_open: whether the new primary has opened.
     """
     if isinstance(file, StackOutputs):
         gone = {*file.lost, lost, *without} - {to, there, ""}
-        text = describe_program_change(file, to, epoch, gone)
+        text = describe_program_change(file, to, epoch, gone, is_open=is_open)
         return StackFileChange(text, False, text or "The program is already up to date.")
     if file is None:
         return _manual_change(
@@ -83,7 +85,9 @@ def write_roles(
         )
     try:
         text = file.read_text("utf-8")
-        after = stack_file.edit_roles(text, to, lost, epoch, returned=there, without=without)
+        after = stack_file.edit_roles(
+            text, to, lost, epoch, returned=there, without=without, is_open=is_open
+        )
         if after != text and not keep:
             stack_file.replace_file(file, after)
     except WarrenError as error:
@@ -113,7 +117,7 @@ def declare_roles(
         WarrenError: the file can't be changed.
     """
     if not isinstance(file, Path):
-        change = write_roles(file, to, lost, epoch, keep=True, without=without)
+        change = write_roles(file, to, lost, epoch, keep=True, without=without, is_open=False)
         return f"No region was changed; the next update fails over. {change.text}"
     text = file.read_text("utf-8")
     after = stack_file.edit_roles(text, to, lost, epoch, without=without)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import difflib
 import os
 import tempfile
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +15,7 @@ from warren.errors import WarrenError
 from warren.project.yaml_edit import apply_splices, index_values, insert_entries, replace_value
 
 SECTION = "warren:dr"
+OPENED = "opened_epoch"
 
 
 def edit_roles(
@@ -25,6 +26,7 @@ def edit_roles(
     *,
     returned: str = "",
     without: Sequence[str] = (),
+    is_open: bool = False,
 ) -> str:
     """Returns the text of a stack file with another primary. The old one replaces it among the standbys.
 
@@ -33,6 +35,7 @@ def edit_roles(
         lost: the old primary, to be added to `dr.lost`; "" for none.
         returned: a region that took part in a planned change, to be removed from `dr.lost`; "" for none.
         without: further regions to be added to `dr.lost`.
+        is_open: whether the primary has opened, so that the next update need not hold its changes.
 
     Raises:
         WarrenError: the file cannot be changed automatically; the message says what to write.
@@ -58,7 +61,10 @@ def edit_roles(
         ]
     added: list[str] = []
     gone = _format_lost(values.get("lost"), {primary, returned}, newly_lost)
-    for key, value in (("epoch", str(epoch)), ("lost", gone)):
+    written = {"epoch": str(epoch)}
+    if is_open and (gone or OPENED in values):
+        written[OPENED] = str(epoch)
+    for key, value in {**written, "lost": gone}.items():
         node = values.get(key)
         if node is not None and _has_value(node, value or "[]"):
             continue
@@ -75,14 +81,16 @@ def edit_roles(
     ):  # a value that stands in two places by an alias
         raise _manual_edit_error("its roles use YAML aliases", primary, newly_lost, epoch)
     after = apply_splices(text, changes)
-    if not _has_only_new_roles(text, after, primary, gone, epoch):
+    if not _has_only_new_roles(text, after, primary, gone, written):
         raise _manual_edit_error(
             "the edit would damage it or change other values", primary, newly_lost, epoch
         )
     return after
 
 
-def _has_only_new_roles(before: str, after: str, primary: str, lost: str, epoch: int) -> bool:
+def _has_only_new_roles(
+    before: str, after: str, primary: str, lost: str, epochs: Mapping[str, str]
+) -> bool:
     """Reads the edited text back: it must be the old one, but for the roles."""
     try:
         wanted, actual = _read_strings(before), _read_strings(after)
@@ -91,7 +99,7 @@ def _has_only_new_roles(before: str, after: str, primary: str, lost: str, epoch:
             roles["standby"] = [roles["primary"] if name == primary else name for name in standby]
         roles |= {
             "primary": primary,
-            "epoch": str(epoch),
+            **epochs,
             "lost": sorted(_read_strings(lost or "[]")),
         }
         written["lost"] = sorted(written.get("lost", ()))

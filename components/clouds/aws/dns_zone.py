@@ -14,7 +14,7 @@ from pulumi_aws import route53
 
 from warren.components.clouds.aws.provider import choose_provider
 from warren.components.clouds.dns.contract import NamingArgs
-from warren.components.clouds.dns.records import build_failover_chain
+from warren.components.clouds.dns.records import build_failover_chain, build_global_record_options
 from warren.components.settings.models.clouds.aws import AwsNaming
 from warren.components.shared.inputs import (
     as_input,
@@ -95,7 +95,9 @@ class AwsDnsZone(pulumi.ComponentResource):
                 [route53.RecordFailoverRoutingPolicyArgs(type=failover)] if failover else None
             ),
             health_check_id=health_check.id if health_check else None,
-            opts=self._child,
+            opts=build_global_record_options(self._settings, self._child, ["zoneId", "name", "ttl"])
+            if failover
+            else self._child,
         )
 
     def _create_global_records(self, name: str) -> None:

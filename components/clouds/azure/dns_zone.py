@@ -15,6 +15,7 @@ from pulumi_azure_native import dns, resources, trafficmanager
 
 from warren.components.clouds.azure.provider import choose_provider
 from warren.components.clouds.dns.contract import NamingArgs, RegionAddress
+from warren.components.clouds.dns.records import build_global_record_options
 from warren.components.settings.models.clouds.azure import AzureNaming
 from warren.components.shared.inputs import (
     apply_inputs,
@@ -172,5 +173,9 @@ class AzureDnsZone(pulumi.ComponentResource):
                 for number, region in enumerate(args.order, start=1)
             ],
             tags=self._tags,
-            opts=self._child.merge(pulumi.ResourceOptions(ignore_changes=list(_CHECK_RESULTS))),
+            opts=build_global_record_options(
+                settings,
+                self._child.merge(pulumi.ResourceOptions(ignore_changes=list(_CHECK_RESULTS))),
+                ["resourceGroupName", "dnsConfig", "monitorConfig", "tags"],
+            ),
         )

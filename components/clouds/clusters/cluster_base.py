@@ -12,6 +12,7 @@ from warren.components.clouds.clusters.host import Host, get_hosts
 from warren.components.clouds.clusters.lookups import ANSWERS, Lookup, Lookups
 from warren.components.clouds.clusters.provider import create_kubernetes_provider
 from warren.components.clouds.clusters.readers import Readers, grant_read_access
+from warren.components.hold.outputs import hold_output
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.models.clouds.base import ClusterSettings
 from warren.components.settings.models.clouds.existing_network import ExistingNetwork
@@ -105,9 +106,10 @@ class ManagedCluster(pulumi.ComponentResource):
 
     def _register_attributes(self, **more: pulumi.Input[Any]) -> None:
         """Sets `more` as attributes, and registers them and those of all clusters as outputs."""
-        vars(self).update({name: pulumi.Output.from_input(value) for name, value in more.items()})
-        common = ("provider", "kubeconfig", "cluster_name", "egress", "pods", "volume_key")
-        names = (*common, "load_balancer_annotations", *more)
+        described = ("egress", "pods", "volume_key", "load_balancer_annotations")
+        values = {**{name: getattr(self, name) for name in described}, **more}
+        vars(self).update({name: hold_output(self, name, value) for name, value in values.items()})
+        names = ("provider", "kubeconfig", "cluster_name", *values)
         answers = {ANSWERS: self._lookups.answers} if self._lookups else {}
         self.register_outputs({name: getattr(self, name) for name in names} | answers)
 

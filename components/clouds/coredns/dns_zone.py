@@ -19,8 +19,11 @@ from pulumi_kubernetes import apps, core, meta, policy
 from warren.components.clouds.coredns import follower, server
 from warren.components.clouds.coredns import zone_file as zone
 from warren.components.clouds.dns.contract import NamingArgs, RegionCluster
+from warren.components.hold.held_changes import get_held_changes
+from warren.components.hold.outage import get_outage
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.settings.models.clouds.coredns import CorednsNaming
-from warren.components.shared.inputs import as_input_list, as_input_map
+from warren.components.shared.inputs import as_input_list, as_input_map, resolve_mapping
 from warren.components.shared.kubernetes import (
     NetworkPolicyArgs,
     Workload,
@@ -40,6 +43,8 @@ from warren.components.shared.kubernetes.network_rules import (
     select_namespaces,
     select_ports,
 )
+from warren.components.state.deployed import get_known_state
+from warren.components.state.resources import CONFIG_MAP, ResourceKey, read_texts
 
 SERVERS = Workload("coredns", "names")
 
@@ -155,6 +160,27 @@ class CoreDnsZone(pulumi.ComponentResource):
             opts=self._cluster_options(cluster).merge(build_replacement_options()),
         )
 
+    def _create_records(
+        self, region: str, files: Mapping[str, pulumi.Input[str]], opts: pulumi.ResourceOptions
+    ) -> core.v1.ConfigMap:
+        """Creates the zone files. A failover points the deployed ones to the new primary."""
+        key = ResourceKey((self.pulumi_resource_type, CONFIG_MAP), f"{self._name_of(region)}-zone")
+        following = self._args.following
+        if following and get_outage().is_failover:
+            deployed = read_texts(get_known_state().find_inputs(key))
+            if moved := follower.move_primary(deployed, following.primary):
+                get_held_changes().compare_documents(
+                    key, resolve_mapping(moved), resolve_mapping(files)
+                )
+                files = moved
+                opts = add_purpose(opts, Purpose.FOLLOWS_ROLES, held=["metadata"])
+        return core.v1.ConfigMap(
+            key.name,
+            metadata=self._build_metadata(region, follower.ZONE_CONFIG_MAP),
+            data=dict(files),
+            opts=opts,
+        )
+
     def _create_servers(
         self, region: str, cluster: RegionCluster, files: Mapping[str, pulumi.Input[str]]
     ) -> None:
@@ -166,12 +192,7 @@ class CoreDnsZone(pulumi.ComponentResource):
             data={"Corefile": config},
             opts=inside,
         )
-        records = core.v1.ConfigMap(
-            f"{self._name_of(region)}-zone",
-            metadata=self._build_metadata(region, follower.ZONE_CONFIG_MAP),
-            data=dict(files),
-            opts=inside,
-        )
+        records = self._create_records(region, files, inside)
         dependencies: list[pulumi.Resource] = [records]
         read_once = config
         following = self._args.following is not None

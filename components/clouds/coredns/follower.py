@@ -73,6 +73,14 @@ def render_follower_files(
     }
 
 
+def move_primary(files: Mapping[str, str], primary: str) -> dict[str, str]:
+    """Returns a name server's deployed files with another primary; none if they have no zone for it."""
+    if (zone_file := files.get(f"{zone.ZONE_FILE}.{primary}")) is None:
+        return {}
+    regions = json.dumps(json.loads(files["regions.json"]) | {"primary": primary}, sort_keys=True)
+    return {**files, zone.ZONE_FILE: zone_file, "regions.json": regions}
+
+
 def build_follower_container(cluster: RegionCluster) -> core.v1.ContainerArgs:
     """Returns the sidecar's container, which runs the image of the region's brokers."""
     served = f"{_SERVED_DIRECTORY}/{zone.ZONE_FILE}"

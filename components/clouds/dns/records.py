@@ -7,6 +7,8 @@ from dataclasses import dataclass
 
 import pulumi
 
+from warren.components.hold.outage import get_outage
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.naming import NamingBase, record_type_of_host
 from warren.components.settings.models.naming import record_type_of_region as known_type
@@ -42,6 +44,20 @@ def order_regions(naming: NamingBase, dr: Dr) -> tuple[str, ...]:
         return tuple(roles)
     checks_role = naming.health_check.kind == "https" and dr.shape != "active-active"
     return tuple(sorted(roles) if checks_role else roles)
+
+
+def build_global_record_options(
+    naming: NamingBase, opts: pulumi.ResourceOptions, held: Sequence[str]
+) -> pulumi.ResourceOptions:
+    """Returns the options of a resource with the regions' order.
+
+    Where health checks move the global name, a failover needs no DNS service.
+
+    Args:
+        held: the resource's properties that have nothing to do with that order.
+    """
+    follows = naming.is_moved_by_updates() or get_outage().is_active_active
+    return add_purpose(opts, Purpose.FOLLOWS_ROLES, held=held) if follows else opts
 
 
 def build_failover_chain(record: str, regions: Sequence[str]) -> list[FailoverPair]:

@@ -12,6 +12,7 @@ import pulumi
 from pulumi_gcp import compute, dns
 
 from warren.components.clouds.dns.contract import NamingArgs
+from warren.components.clouds.dns.records import build_global_record_options
 from warren.components.clouds.gcp.health_port import HEALTH_PORT, find_obstacles, open_health_port
 from warren.components.clouds.gcp.provider import choose_provider
 from warren.components.settings.models.clouds.gcp import GcpNaming
@@ -65,7 +66,7 @@ class GcpDnsZone(pulumi.ComponentResource):
             ttl=settings.ttl,
             routing_policy=self._build_routing_policy(name) if is_checked else None,
             rrdatas=None if is_checked else self._list_addresses(args.order[0]),
-            opts=self._child,
+            opts=build_global_record_options(settings, self._child, ["managedZone", "name", "ttl"]),
         )
         self.register_outputs({"name": self.global_name, "name_servers": self.name_servers})
 

@@ -30,8 +30,6 @@ BROKER_PODS = [f"{BrokerNames.name}-{ordinal}" for ordinal in range(MAX_NODES)]
 BROKER_CLAIMS = [f"data-{pod}" for pod in BROKER_PODS]
 
 _GROUPS = {"statefulsets": "apps", "horizontalpodautoscalers": "autoscaling"}
-_CPU = "100m"
-"""On a busy node, the request decides how long the compiler takes. A region runs one such Job at a time."""
 
 
 def build_rule(
@@ -168,7 +166,7 @@ class ApiProgram:
             core.v1.VolumeMountArgs(name="tmp", mount_path="/tmp"),  # noqa: S108
         ]
         container = build_job_container(
-            component, self.settings, ["sh", "-c", script, "sh"], JOB_ENV, mounts, arguments, _CPU
+            component, self.settings, ["sh", "-c", script, "sh"], JOB_ENV, mounts, arguments
         )
         code = core.v1.ConfigMapVolumeSourceArgs(name=self._object_name)
         volumes = [

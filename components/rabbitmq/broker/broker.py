@@ -311,6 +311,9 @@ class Broker(pulumi.ComponentResource):
                 authority=args.authority.certificate,
                 certificate=self.certificate,
                 distribution=nodes,
+                distribution_certificate=None
+                if args.tls.nodes_ca == "both"
+                else distribution.certificate,
                 links=args.links,
                 external_cas={key: item.ca for key, item in args.external.items() if item.ca},
                 external_certificates=args.external_certificates,

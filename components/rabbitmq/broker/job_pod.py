@@ -14,6 +14,11 @@ from warren.components.shared.kubernetes import container_security, pod_security
 
 JOB_ENV = {"HOME": "/tmp", "LANG": "C.UTF-8"}  # noqa: S108
 
+JOB_CPU = "100m"
+"""A Job compiles its program first, and on a busy node it gets little more than it requests."""
+URGENT_CPU = "250m"
+"""For a Job that compiles the plugin, or that applications wait for. A region runs one of them at a time."""
+
 RETRIED = {"pulumi.com/replaceUnready": "true"}
 """The annotation by which a Job that has failed runs again in the next update."""
 
@@ -46,7 +51,7 @@ def build_job_container(
     env: Mapping[str, str],
     mounts: Sequence[core.v1.VolumeMountArgs],
     args: Sequence[pulumi.Input[str]] | None = None,
-    cpu: str = "20m",
+    cpu: str = JOB_CPU,
 ) -> core.v1.ContainerArgs:
     """Returns a small container in the brokers' image, which requests `cpu`."""
     return core.v1.ContainerArgs(

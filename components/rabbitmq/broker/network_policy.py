@@ -12,6 +12,7 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_kubernetes import meta
 
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker import names
 from warren.components.settings.models.external import External
 from warren.components.shared.kubernetes import NetworkPolicyArgs, create_network_policy
@@ -103,7 +104,9 @@ class NetworkPolicies(pulumi.ComponentResource):
     def __init__(
         self, name: str, args: NetworkPoliciesArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__("warren:broker:NetworkPolicies", name, None, opts)
+        super().__init__(
+            "warren:broker:NetworkPolicies", name, None, add_purpose(opts, Purpose.DEFINITIONS)
+        )
         for policy in (
             _build_default_deny_policy(args),
             _build_broker_policy(args),

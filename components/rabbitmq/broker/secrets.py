@@ -9,6 +9,9 @@ import pulumi
 import pulumi_random as random
 from pulumi_kubernetes import core, meta
 
+from warren.components.hold.certificates import renew_files
+from warren.components.hold.outage import get_outage
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker import configuration
 from warren.components.rabbitmq.broker.names import (
     BrokerNames,
@@ -17,6 +20,7 @@ from warren.components.rabbitmq.broker.names import (
 )
 from warren.components.rabbitmq.certificates import Certificate
 from warren.components.shared.kubernetes import encode_secret_data
+from warren.components.state.resources import BROKERS, SECRET, ResourceKey
 
 Files = Mapping[str, pulumi.Input[str]]
 
@@ -32,6 +36,7 @@ class SecretsArgs:
         authority: certificate (PEM) of the stack's CA.
         certificate: the server certificate.
         distribution: files for inter-node TLS.
+        distribution_certificate: the certificate among those files, unless that is the server's.
         links: certificates of the links that this region runs, by link name.
         external_cas: CA certificates (PEM) of external clusters, by their names.
         external_certificates: client certificates with their keys (PEM), by external cluster.
@@ -45,6 +50,7 @@ class SecretsArgs:
     authority: pulumi.Input[str]
     certificate: Certificate
     distribution: Files
+    distribution_certificate: Certificate | None
     links: Mapping[str, Certificate]
     external_cas: Files
     external_certificates: Files
@@ -71,36 +77,46 @@ def create_broker_secrets(
     boot: dict[str, pulumi.Input[str]] = {"definitions.json": args.boot_definitions}
     if args.logins:
         boot["secret.conf"] = build_secret_conf(args.logins)
-    contents: dict[str, dict[str, pulumi.Input[str]]] = {
-        "cookie": {".erlang.cookie": cookie.result},
-        "boot": boot,
-        "tls": {
-            "ca.crt": args.authority,
-            "tls.crt": args.certificate.certificate,
-            "tls.key": args.certificate.private_key,
-        },
-        "distribution": {**args.distribution},
+    server: Files = {
+        "ca.crt": args.authority,
+        "tls.crt": args.certificate.certificate,
+        "tls.key": args.certificate.private_key,
     }
+
+    def create_secret(
+        suffix: str, files: Files, certificates: Mapping[str, Certificate]
+    ) -> core.v1.Secret:
+        renewed = renew_files(_locate_secret(name, suffix), files, certificates)
+        return core.v1.Secret(
+            f"{name}-{suffix}",
+            metadata=args.metadata(f"{base}-{suffix}"),
+            type="kubernetes.io/tls" if "tls.crt" in files else "Opaque",
+            string_data=renewed or dict(files),
+            opts=add_purpose(child, Purpose.NEEDED) if renewed else child,
+        )
+
+    renewed = renew_files(_locate_secret(name, "links"), link_files, args.links)
     links = core.v1.Secret(
         f"{name}-links",
         metadata=args.metadata(f"{base}-links"),
         type="Opaque",
-        data=encode_secret_data(link_files),
-        opts=child,
+        data=encode_secret_data((get_outage().holds_definitions and renewed) or link_files),
+        opts=add_purpose(
+            child, Purpose.DEFINITIONS | (Purpose.NEEDED if renewed else Purpose.NONE)
+        ),
     )
+    nodes = args.distribution_certificate
     return [
         links,
-        *(
-            core.v1.Secret(
-                f"{name}-{suffix}",
-                metadata=args.metadata(f"{base}-{suffix}"),
-                type="kubernetes.io/tls" if "tls.crt" in data else "Opaque",
-                string_data=data,
-                opts=child,
-            )
-            for suffix, data in contents.items()
-        ),
+        create_secret("cookie", {".erlang.cookie": cookie.result}, {}),
+        create_secret("boot", boot, {}),
+        create_secret("tls", server, {"tls": args.certificate}),
+        create_secret("distribution", args.distribution, {"tls": nodes} if nodes else {}),
     ]
+
+
+def _locate_secret(name: str, suffix: str) -> ResourceKey:
+    return ResourceKey((BROKERS, SECRET), f"{name}-{suffix}")
 
 
 def build_secret_conf(logins: Files) -> pulumi.Output[str]:

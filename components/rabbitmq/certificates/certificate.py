@@ -8,8 +8,11 @@ from dataclasses import dataclass, field
 import pulumi
 import pulumi_tls as tls
 
+from warren.components.hold.certificates import is_ending
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.certificates.authority import CertificateAuthority
 from warren.components.shared.inputs import mark_missing_as_unknown
+from warren.components.state.resources import CERTIFICATE
 
 
 @dataclass(frozen=True)
@@ -45,6 +48,7 @@ class Certificate(pulumi.ComponentResource):
         certificate: the certificate (PEM); public.
         private_key: the key (PKCS #8 PEM); secret.
         not_after: the time of expiry (RFC 3339).
+        is_ending: whether this update is a failover that renews it.
     """
 
     certificate: pulumi.Output[str]
@@ -54,7 +58,7 @@ class Certificate(pulumi.ComponentResource):
     def __init__(
         self, name: str, args: CertificateArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__("warren:certificates:Certificate", name, None, opts)
+        super().__init__(CERTIFICATE, name, None, opts)
         child = pulumi.ResourceOptions(parent=self)
         key_name = name if args.generation == 1 else f"{name}@{args.generation}"
         key = tls.PrivateKey(key_name, algorithm="ECDSA", ecdsa_curve="P256", opts=child)
@@ -66,6 +70,10 @@ class Certificate(pulumi.ComponentResource):
             ip_addresses=args.ip_addresses,
             opts=child,
         )
+        self.is_ending = is_ending(name)
+        signing = pulumi.ResourceOptions(
+            parent=self, ignore_changes=["validityPeriodHours"] if args.keeps_validity else None
+        )
         signed = tls.LocallySignedCert(
             name,
             cert_request_pem=request.cert_request_pem,
@@ -74,9 +82,7 @@ class Certificate(pulumi.ComponentResource):
             validity_period_hours=args.validity_hours,
             early_renewal_hours=args.renewal_hours,
             allowed_uses=["digital_signature", *args.uses],
-            opts=pulumi.ResourceOptions(
-                parent=self, ignore_changes=["validityPeriodHours"] if args.keeps_validity else None
-            ),
+            opts=add_purpose(signing, Purpose.NEEDED) if self.is_ending else signing,
         )
         self.certificate = mark_missing_as_unknown(signed.cert_pem)
         self.private_key = pulumi.Output.secret(mark_missing_as_unknown(key.private_key_pem_pkcs8))

@@ -11,6 +11,7 @@ from typing import Any
 import pulumi
 from pulumi_kubernetes import core, meta
 
+from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker.names import BROKER, BrokerNames
 from warren.components.rabbitmq.broker.source_plugin import create_plugin_config_map
 from warren.components.roles.agent.container import build_agent_sidecar
@@ -91,7 +92,10 @@ class Agent(pulumi.ComponentResource):
                 "digest": hashlib.sha256(document.encode()).hexdigest()[:10],
             },
             # Pulumi would print all of the JSON in each region. `Declared` shows what has changed.
-            opts=pulumi.ResourceOptions(parent=self, hide_diffs=['data["orders.json"]']),
+            opts=add_purpose(
+                pulumi.ResourceOptions(parent=self, hide_diffs=['data["orders.json"]']),
+                Purpose.DEFINITIONS,
+            ),
         )
         dependencies: list[pulumi.Resource] = [program, self.configuration]
         plugin_source: list[pulumi.Resource] = []

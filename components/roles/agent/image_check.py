@@ -18,6 +18,7 @@ from warren.components.hold.outage import get_outage
 from warren.components.rabbitmq.broker.job_pod import (
     JOB_ENV,
     RETRIED,
+    URGENT_CPU,
     build_job_container,
     build_job_pod,
 )
@@ -120,6 +121,7 @@ def create_image_check_job(
                 for volume, path in writable.items()
             ),
         ],
+        cpu=URGENT_CPU,
     )
     # With a policy the template would differ from the deployed one, which replaces the Job.
     container.termination_message_policy = None

@@ -73,7 +73,7 @@ class Synchronous(Model):
             yield "timeout", f"{self.timeout} is out of range; write 5s to 5m"
 
 
-ROLE_KEYS = ("primary", "standby", "epoch", "lost")
+ROLE_KEYS = ("primary", "standby", "epoch", "lost", "opened_epoch")
 """The keys of `dr` that a promotion changes."""
 
 
@@ -100,6 +100,11 @@ class Dr(Model):
         default=True,
         description="Whether a failover's update changes only roles, and leaves all else to the next "
         "update. Write false if the new primary can't open without another change, such as a larger disk.",
+    )
+    opened_epoch: Annotated[int, Field(ge=1, le=1_000_000_000)] | None = Field(
+        default=None,
+        description="The epoch at which `warren failover` has seen the new primary open; the command writes "
+        "it. An update at that epoch is no failover any more, and holds no change.",
     )
     shape: Shape = Field(
         default="none",

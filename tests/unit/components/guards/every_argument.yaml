@@ -108,6 +108,7 @@ Failover:
     - standby=["west", "asia"] -> Job east-topology
     - lost=["west"] -> Job east-promotion
     - hold_changes=False, exclude=[dict(vhost="shop")], epoch=2, lost=["west"] -> ConfigMap east-warden-orders
+    - opened_epoch=2, exclude=[dict(vhost="shop")], epoch=2, lost=["west"] -> ConfigMap east-warden-orders
     - exclude=[dict(vhost="shop")] -> Job east-topology
     - ordered=[dict(vhost="shop", queues="^work$")] -> Job east-topology
     - synchronous=dict(without_standby="refuse", queues=[dict(vhost="shop", queues="^work$")]) -> Job east-topology

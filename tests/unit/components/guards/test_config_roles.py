@@ -2,11 +2,10 @@
 
 import pytest
 
+from tests.unit.components.guards.failovers import FIRST, LOST
 from tests.unit.components.guards.updates import deploy
 from warren import testing
 
-FIRST = {"primary": "east", "standby": ["west"], "epoch": 1}
-LOST = {"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]}
 BACK = FIRST | {"epoch": 3}
 
 

@@ -1,4 +1,4 @@
-"""A failover holds the undeployed change of any argument of a public class, and names what it has held."""
+"""A failover of an edited program equals the failover of the deployed one, for each public argument."""
 
 import re
 from dataclasses import replace
@@ -9,36 +9,56 @@ from tests.unit.components.guards.argument_rows import list_rows
 from tests.unit.components.guards.updates import deploy
 
 PEERS = {"south": {"host": "192.0.2.7", "cluster_name": "south"}}
-ROLES = re.compile(r"\w+ (east|west|north)-(definitions|topology|estate|promotion)")
-RULES = "ConfigMap watch-prometheus-1|PrometheusRule .*"
-FOLLOWING = {
-    "VirtualHost.passwords": "(Secret|Job) shop-east",
+WATCH = """
+import inspect, re
+components = []
+pulumi.runtime.register_stack_transformation(lambda args: components.append(args.resource))
+"""
+USE = """
+for one in list(components):
+    if not re.fullmatch(r"warren:(index:.*|.*:(Estate|Region|Dns|Cluster|StorageClass))", one._type):
+        continue
+    public = {key for kind in type(one).__mro__ for key in inspect.get_annotations(kind) if key[0] != "_"}
+    outputs = {f"of_{key}": vars(one)[key] for key in public if isinstance(vars(one).get(key), pulumi.Output)}
+    if isinstance(one, mq.Estate):
+        outputs["exports"] = one.exports()
+    pulumi.CustomResource("acme:index:Outputs", f"{one._type.replace(':', '.')} {one._name}", outputs)
+    if isinstance(one, mq.VirtualHost) and "app" in one._internals.topology.users:
+        first = next(iter(one._internals.clusters.values()))
+        login = one.credentials("app", first)
+        kubernetes.core.v1.Secret(one._name, string_data=login, opts=first.resource_options())
+"""
+"""Resources of the user's, made from each output of each component, and from `credentials`."""
+
+DIFFERENT = {
+    "CertificateAuthority.private_key": r"Outputs \S+CertificateAuthority ca",  # it returns the argument
+    "VirtualHost.passwords": r"(Secret|Job) shop-east|Secret shop|Outputs \S+VirtualHost shop",
+    "Estate.passwords": r"(Secret|Job) shop-east-(definitions|topology|user-app)|Outputs \S+Estate shop",
+    "VirtualHost.users": "Secret shop",  # the edit removes the user's own Secret
+    "VirtualHost.users_from": "Secret shop",
     "ShovelLink.delete_after": "(Secret|Job) link-west",  # only whether the Job awaits the link
-    "Estate.passwords": r"(Secret|Job) shop-east-(definitions|topology|user-app)",
-    r"Estate\..*": "Secret shop-east-estate",
-    r"Monitoring\..*": RULES,
-    r"coredns\.Dns\..*": "ConfigMap .*-(zone|follower)",
-    r"\w+\.Dns\.failover": "(Record|RecordSet|Profile) .*",
+    r"azure\.Cluster\.(login|tenant)": "Outputs .*",  # the kubeconfig: providers are not held
 }
-"""What follows the roles, and so takes a change of these arguments along."""
+"""What may differ. A given password is what the new primary needs to serve."""
 
 UNHELD = re.compile(
     r"CertificateAuthority\.(common_name|validity|certificate)|\w+\.authority|Estate\.prefixed"
     r"|RabbitMQCluster\.(domain|namespace|cluster_domain)"
 )
 NO_CHANGE_TO_HOLD = re.compile(
-    r"Failover\.(primary|epoch|lost|hold_changes)|RabbitMQCluster\.(failover|version|shared_namespace)"
+    r"Failover\.(primary|epoch|lost|hold_changes|opened_epoch)"
+    r"|RabbitMQCluster\.(failover|version|shared_namespace)"
 )
 """The roles themselves, brokers that can't be members, and the accepted loss of the new primary itself."""
 
 
-def write_program(row, *, has_failed_over):
+def write_program(row, *, has_failed_over, change=""):
     """The changed cluster is the new primary itself. Other components stand beside one."""
-    change = row.change if has_failed_over else ""
     if row.component == "Failover":
         row = replace(row, before=f'primary="west", standby=["east"], {row.before}')
-        roles = 'primary="east", standby=["west"], epoch=2, lost=["west"]'
-        return row.write_program(change and f"dict({roles}), {change}")
+        roles = 'dict(primary="east", standby=["west"], epoch=2, lost=["west"])'
+        text = row.write_program(f"{roles}, {change}" if has_failed_over else "")
+        return f"{WATCH}{text}{USE}"
     own = "east" if row.component == "RabbitMQCluster" else "north"
     roles = {"primary": "south", "standby": [own]}
     if has_failed_over:
@@ -48,8 +68,10 @@ def write_program(row, *, has_failed_over):
     )
     member = "failover=roles, authority=root"
     if own == "east":
-        return first + replace(row, before=f"{member}, {row.before}").write_program(change)
-    return f"{first}cluster('north', on('north'), {member})\n{row.write_program(change)}"
+        row = replace(row, before=f"{member}, {row.before}")
+    else:
+        first += f"cluster('north', on('north'), {member})\n"
+    return f"{WATCH}{first}{row.write_program(change)}{USE}"
 
 
 def list_cases():
@@ -61,21 +83,28 @@ def list_cases():
 
 
 @pytest.mark.parametrize("row", list(list_cases()))
-def test_a_failover_does_not_deploy_a_changed_argument(row):
-    update = deploy(write_program(row, has_failed_over=False)).prepare_next()
-    program = write_program(row, has_failed_over=True)
+def test_a_changed_argument_does_not_change_a_failover(row):
+    deployed = write_program(row, has_failed_over=False)
+    update = deploy(deployed).prepare_next()
+    program = write_program(row, has_failed_over=True, change=row.change)
     if UNHELD.fullmatch(str(row)):
         with pytest.raises(Exception, match=r"deployed commit.*`warren failover`"):
             update.run(program)
         return
-    changes = update.run(program).list_changes()
-    assert any(re.fullmatch("Job .*-promotion", change) for change in changes)
-    following = [pattern for key, pattern in FOLLOWING.items() if re.fullmatch(key, str(row))]
-    new = {item.name for urn, item in update.registered.items() if urn not in update.earlier}
-    only_in_state = [rf"Random\w+ {re.escape(name)}" for name in new]
-    allowed = "|".join(["output .*", *following, *only_in_state])
-    others = {change for change in changes if not ROLES.fullmatch(change)}
-    assert {change for change in others if not re.fullmatch(allowed, change)} == set()
+    expected = deploy(deployed, write_program(row, has_failed_over=True))
+    assert "has opened" in expected.read_summary()
+    assert "Left for" not in expected.read_summary()
+    differences = update.run(program).list_differences(expected)
+    # A new password exists only in the state, and a new component has nothing to be compared with.
+    new = [item for urn, item in update.registered.items() if urn not in update.earlier]
+    allowed = [rf"(Random\w+|Outputs) {re.escape(item.name)}" for item in new]
+    allowed += [pattern for key, pattern in DIFFERENT.items() if re.fullmatch(key, str(row))]
+    others = [
+        f"{name}\n{text}"
+        for name, text in differences.items()
+        if not re.fullmatch("|".join(allowed), name)
+    ]
+    assert not others, "\n".join(others)
     is_of_options = row.decision in ("kubernetes", "Namespace") or row.change == "protect=False"
-    if not (others or is_of_options or row.decision.startswith(("output", "warned"))):
+    if not (differences or is_of_options or row.decision.startswith(("output", "warned"))):
         assert "Left for the next update" in update.read_summary()

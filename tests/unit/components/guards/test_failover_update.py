@@ -5,20 +5,12 @@ from dataclasses import replace
 
 import pytest
 
+from tests.unit.components.guards.failovers import FIRST, LOST, ROLES
 from tests.unit.components.guards.updates import deploy
 from warren.components.shared.erlang_archive import strip_comments
 from warren.components.shared.kubernetes import erlang_program as erlang
 from warren.components.state.placeholders import UNSETTLED, read_placeholder
 
-FIRST = {"primary": "east", "standby": ["west"]}
-LOST = {"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]}
-ROLES = {
-    "ConfigMap west-promotion",
-    "Job west-promotion",
-    "Secret west-definitions",
-    "Job west-topology",
-    "Secret west-estate",
-}
 LINKED = """
 asia = cluster("asia", on("asia"), authority=ca)
 far = mq.VirtualHost("far", clusters=[*members, asia], exchanges={"orders": {"type": "fanout"}})

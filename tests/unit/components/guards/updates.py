@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import difflib
 import functools
 import json
 import tempfile
@@ -33,6 +34,7 @@ class Update:
         earlier: the last update's registrations, by URN.
         stacks: the outputs of other stacks.
         failing: the names of the Jobs that fail.
+        renewed: the text of each certificate that the update does not hold; by default the mocks'.
         aliases: the deployed URN that each resource names as an alias.
         hooked: the URNs of the resources with a hook before their creation, which only Pulumi runs.
         read: the names of the resources that were only read.
@@ -43,6 +45,7 @@ class Update:
     earlier: dict[str, Registration] = field(default_factory=dict)
     stacks: dict = field(default_factory=dict)
     failing: tuple[str, ...] = ()
+    renewed: str = ""
     exported: dict = field(default_factory=dict)
     registered: dict[str, Registration] = field(default_factory=dict)
     outputs: dict = field(default_factory=dict)
@@ -68,6 +71,8 @@ class Update:
         outputs = Mocks().new_resource(given)[1] if registration.custom else {}
         if "name" in registration.inputs and registration.custom:
             outputs["name"] = registration.inputs["name"]  # the mocks invent one
+        if self.renewed and registration.type.endswith(":LocallySignedCert"):
+            outputs["certPem"] = self.renewed
         if registration.type.endswith(":Job"):
             outputs["status"] = {"failed" if registration.name in self.failing else "succeeded": 1}
         self.registered[registration.urn], self.outputs[registration.urn] = registration, outputs
@@ -75,7 +80,8 @@ class Update:
 
     def invoke(self, token, arguments):
         if token == "pulumi:pulumi:getResource":
-            return {"state": self.outputs[arguments["urn"]]}
+            urn = arguments["urn"]
+            return {"state": self.outputs[urn]} if urn in self.outputs else {}
         if token != READ_STATE:
             self.asked.append(token)
             return Mocks().call(MockCallArgs(token, arguments, ""))[0]
@@ -87,6 +93,7 @@ class Update:
         return {
             "outputs": self.before[urn],
             "custom": old.custom,
+            "id": Mocks().make_id(old.type, old.name),
             "inputs": old.inputs,
             "provider": old.provider,
             "dependencies": list(old.dependencies),
@@ -110,6 +117,32 @@ class Update:
             if resource.custom and not is_read and not resource.type.startswith("pulumi:"):
                 changes.add(f"{resource.type.rpartition(':')[2]} {resource.name}")
         return changes
+
+    def list_differences(self, other: Update) -> dict[str, str]:
+        """Returns how the providers' resources differ from those after another update, by type and name."""
+        own, theirs = self._list_effective_inputs(), other._list_effective_inputs()
+        return {
+            name: "\n".join(difflib.unified_diff(theirs.get(name, ()), own.get(name, ()), n=1))[
+                :1500
+            ]
+            for name in {*own, *theirs}
+            if own.get(name) != theirs.get(name)
+        }
+
+    def _list_effective_inputs(self) -> dict[str, list[str]]:
+        lines: dict[str, list[str]] = {}
+        for urn, new in sorted(self.registered.items()):
+            if new.custom and not new.type.startswith("pulumi:"):
+                inputs = reveal_secrets(new.inputs)
+                if old := self.earlier.get(urn):
+                    inputs = apply_ignore_changes(
+                        reveal_secrets(old.inputs), inputs, new.ignore_changes
+                    )
+                text = json.dumps(inputs, indent=1, sort_keys=True, default=str)
+                lines.setdefault(f"{new.type.rpartition(':')[2]} {new.name}", []).extend(
+                    text.splitlines()
+                )
+        return lines
 
     def find_inputs(self, kind: str, name: str) -> dict:
         (found,) = (

@@ -4,6 +4,7 @@ from importlib import import_module
 
 import clusters
 import pulumi
+from pulumi_kubernetes.core.v1 import Secret
 from stack_config import Brokers, Monitoring, read_section
 
 import warren.components as mq
@@ -64,6 +65,16 @@ shop = mq.VirtualHost(
     bindings=[{"exchange": "orders", "queue": "orders.work", "routing_key": "#"}],
     users={"producer": {"role": "producer"}, "consumer": {"role": "consumer"}},
 )
+
+# An application's Secret in each cluster. The options leave a lost cluster's objects alone.
+if (namespace := config.get("application_namespace")) is not None:
+    for name, cluster in zip(regions, brokers, strict=True):
+        Secret(
+            f"consumer-{name}",
+            metadata={"name": "rabbitmq", "namespace": namespace},
+            string_data=shop.credentials("consumer", cluster),
+            opts=cluster.resource_options(),
+        )
 
 if (dns := config.get_object("dns")) is not None:
     names = clusters.create_dns(brokers, dr, dns)

@@ -1,0 +1,67 @@
+"""What a Job has done, kept as an output of its component.
+
+Cleaners delete finished Jobs, and a refresh then takes them out of the state. A component's outputs stay.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pulumi
+from pulumi_kubernetes import batch
+
+from warren.components.shared.erlang_archive import compute_digest
+from warren.components.shared.inputs import replace_unknown
+from warren.components.state.deployed import DeployedState, read_document_text
+from warren.components.state.placeholders import read_placeholder
+from warren.components.state.resources import (
+    DIGEST_ANNOTATION,
+    JOB,
+    OWNED_DEFINITIONS,
+    SECRET,
+    ResourceKey,
+    read_instance,
+    read_property,
+)
+
+RECEIPT = "applied"
+"""The name of the output."""
+
+
+def build_receipt(
+    job: batch.v1.Job, done: pulumi.Input[str | None], earlier: str
+) -> pulumi.Output[str]:
+    """Returns `done` once the Job has succeeded; `earlier` if it fails, is left out, or `done` is None."""
+
+    def choose(values: list[Any]) -> str:
+        return (read_property(values[0], "succeeded") and values[1]) or earlier
+
+    return replace_unknown(pulumi.Output.all(job.status, done).apply(choose), earlier)
+
+
+def read_receipt(state: DeployedState, type_: str, name: str) -> str | None:
+    """Returns a component's receipt; None if a release up to 0.9.0 has deployed the component."""
+    return state.find_component(type_, name).get(RECEIPT)
+
+
+def read_pod_annotation(spec: object, key: str) -> str | None:
+    return read_property(spec, "template", "metadata", "annotations", key)
+
+
+def read_applied_digest(state: DeployedState, owner: str) -> str:
+    """Returns the digest of the document that a vhost's or link's Job has applied last; "" if of none."""
+    secret = state.find_outputs(ResourceKey((OWNED_DEFINITIONS, SECRET), owner))
+    place = (read_instance(secret), read_property(secret, "metadata", "name"))
+    for key, urn in state.objects.items():
+        if key.types == (OWNED_DEFINITIONS, JOB):
+            job = state.outputs[urn]
+            volume = read_property(job, "spec", "template", "spec", "volumes", 0)
+            if (read_instance(job), read_property(volume, "secret", "secretName")) == place:
+                digest = read_pod_annotation(job["spec"], DIGEST_ANNOTATION)
+                return (state.has_succeeded(key) and digest) or ""
+    if (receipt := read_receipt(state, OWNED_DEFINITIONS, owner)) is not None:
+        return receipt
+    # This patch is made after the Job.
+    patch = ResourceKey((OWNED_DEFINITIONS, "kubernetes:core/v1:ConfigMapPatch"), owner)
+    has_run = patch in state.objects and read_placeholder(state.find_outputs(patch)) is None
+    return compute_digest(read_document_text(secret)) if has_run else ""
