@@ -169,7 +169,7 @@ bench-nodes: venv ## the replacement of all nodes of a primary and of a standby,
 bench-vhosts: venv ## 20 more vhosts, and a failover with them, with the real Pulumi in labs of their own (about 15 minutes)
 	@$(VENV)/bin/python -m benchmarks.vhosts
 
-bench-failover-update: venv ## a failover by the real Pulumi beside that of 0.8.0, in labs of their own
+bench-failover-update: venv ## a failover by the real Pulumi, with and without objects of the user's, in labs of their own
 	@$(VENV)/bin/python -m benchmarks.failover_update
 
 bench-failover: venv ## ten failovers by chance at 1,000 msg/s, one by the workflow and two by pulumi up, in labs of their own (about 30 minutes; RUNS=3 for fewer)

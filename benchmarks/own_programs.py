@@ -25,6 +25,7 @@ from warren.lab.api import Lab
 _PROGRAM = """
 import pulumi
 from pulumi_kubernetes import Provider
+from pulumi_kubernetes.core.v1 import Namespace, Secret
 
 import warren.components as mq
 
@@ -52,6 +53,11 @@ shop = mq.VirtualHost(
     "shop", clusters=clusters, users={"shop": {"role": "producer"}}, passwords={"shop": "of the benchmark"},
     **routes,
 )
+for name, cluster in zip(names, clusters) if config.get_bool("applications") else ():
+    opts = cluster.resource_options()
+    namespace = Namespace(f"orders-{name}", metadata={"labels": {"warren/client": "true"}}, opts=opts)
+    inside = {"namespace": namespace.metadata.name}
+    Secret(f"login-{name}", metadata=inside, string_data=shop.credentials("shop", cluster), opts=opts)
 pulumi.export("peers", {cluster.region: cluster.peer for cluster in clusters})
 pulumi.export("client", shop.credentials("shop", clusters[0])["client.json"])
 """

@@ -24,7 +24,9 @@ TEAMS = [f"team-{number}" for number in range(20)]
 
 
 @contextmanager
-def deploy_pair(commit: str | None = None) -> Generator[tuple[OwnProject, Lab, dict[str, Any]]]:
+def deploy_pair(
+    commit: str | None = None, **config: object
+) -> Generator[tuple[OwnProject, Lab, dict[str, Any]]]:
     """Deploys a primary and a standby with one vhost in a new lab; the last item is the stack's outputs."""
     with open_lab_directory() as directory:
         print_progress(f"deploying {commit or 'this checkout'}")
@@ -36,7 +38,7 @@ def deploy_pair(commit: str | None = None) -> Generator[tuple[OwnProject, Lab, d
         lab.up(REGIONS)
         project = OwnProject(directory, lab, directory / commit if commit else None)
         project.create_stack("west", list(REGIONS))
-        yield project, lab, project.deploy("west")
+        yield project, lab, project.deploy("west", **config)
 
 
 def time_added_vhosts(project: OwnProject) -> float:

@@ -2,8 +2,11 @@
 
 import itertools
 import random
+from datetime import timedelta
 
 from tests.lab.waiting import poll_until
+from tests.pulumi.aging import date_certificates
+from tests.pulumi.cleaner import NO_JOBS, delete_finished_jobs, run_cleaner
 from tests.pulumi.own_stacks import open_channel
 
 _WRONG_VALUES = ({"storage_class": "Premium_LRS"}, {"storage": "1Mi"}, {"replicas": 2})
@@ -84,23 +87,41 @@ def draw_steps(dice):
     return [*dice.choices(steps, k=dice.randint(1, 2)), dice.choice([*steps, break_primary])]
 
 
-def lose_primary(shop, dice):
-    """Takes the drawn steps, and fails over."""
+def age_certificates(shop):
+    date_certificates(shop.stack, timedelta(hours=2))
+
+
+def forget_jobs(shop):
+    for region in shop.clusters:
+        delete_finished_jobs(shop.site, region)
+    refresh(shop, None)
+
+
+def lose_primary(shop, dice, last_steps=()):
+    """Takes the drawn steps and then the given ones, and fails over."""
     backlog = shop.publish_backlog()
     for step in draw_steps(dice):
         print(f"## {step.__name__}", flush=True)
         step(shop, dice)
+    for step in last_steps:
+        print(f"## {step.__name__}", flush=True)
+        step(shop)
     shop.fail_over()
+    shop.await_publishers()
     shop.consume_backlog(backlog)
     shop.apply_held_changes()
-    shop.stack.assert_no_difference()
+    # The next update runs the Jobs again that a refresh has found missing.
+    shop.stack.assert_no_difference(*(NO_JOBS if shop.has_publishers else ()))
 
 
 def live(shop, seed):
+    """A cleaner deletes finished Jobs all along."""
     dice = random.Random(seed)  # noqa: S311
-    with shop.keep_ledger():
+    last_steps = [[age_certificates], [forget_jobs], [forget_jobs, age_certificates]][seed % 3]
+    with shop.keep_ledger(), run_cleaner(shop.site, list(shop.clusters)):
         make_and_revert_mistake(shop, random.Random(f"mistake {seed}"))  # noqa: S311
-        lose_primary(shop, dice)
+        lose_primary(shop, dice, last_steps)
         shop.bring_back()
         shop.fail_back()
+        shop.await_publishers()
         shop.stack.await_healthy()

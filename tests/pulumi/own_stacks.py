@@ -48,16 +48,22 @@ class Site:
             context["name"] = context["name"].removeprefix("lab-")
         (self.directory / "kubeconfig").write_text(yaml.safe_dump(config))
 
-    def run(self, *command, cwd=None, fails=False) -> str:
+    def run(self, *command, cwd=None, fails=False, stdin=None) -> str:
         """Returns what a command prints; of one that is to fail, also its errors.
 
         With `fails=None`, both ends will do.
         """
         done = subprocess.run(
-            command, cwd=cwd, env=self.environment, capture_output=True, text=True, check=False
+            command,
+            cwd=cwd,
+            input=stdin,
+            env=self.environment,
+            capture_output=True,
+            text=True,
+            check=False,
         )
         said = done.stdout + done.stderr
-        if command[0] == "pulumi" and "--json" not in command:
+        if command[0] == "pulumi" and not {"--json", "export"} & {*command}:
             print(f"$ {' '.join(command)}\n{said[-12000:]}", flush=True)
         assert fails in (None, bool(done.returncode)), said[-12000:]
         return said if fails else done.stdout
@@ -115,9 +121,9 @@ class OwnStack:
         (self.directory / "__main__.py").write_text(first + _MAIN)
         shutil.copy(lab_defaults.__file__, self.directory)
 
-    def pulumi(self, *arguments, fails=False) -> str:
+    def pulumi(self, *arguments, fails=False, stdin=None) -> str:
         return self.site.run(
-            "pulumi", *arguments, "--non-interactive", cwd=self.directory, fails=fails
+            "pulumi", *arguments, "--non-interactive", cwd=self.directory, fails=fails, stdin=stdin
         )
 
     def up(self, *, fails=False) -> str:
@@ -149,8 +155,8 @@ class OwnStack:
         self.await_healthy(*arguments)
         await_replicated(lambda: self.warren("status", "--json", *arguments), count)
 
-    def assert_no_difference(self) -> None:
-        self.pulumi("preview", "--expect-no-changes", "--diff")
+    def assert_no_difference(self, *arguments) -> None:
+        self.pulumi("preview", "--expect-no-changes", "--diff", *arguments)
 
     def destroy(self) -> None:
         self.pulumi("destroy", "--yes", "--skip-preview", "--ignore-protect")

@@ -7,6 +7,7 @@ import re
 import time
 
 from tests.lab.waiting import poll_until
+from tests.pulumi import application
 from tests.pulumi.interruptions import start_update
 from tests.pulumi.ledger import publish_all_along
 from tests.pulumi.own_stacks import OwnStack, consume, name_messages, open_channel, publish
@@ -50,6 +51,10 @@ secret = kubernetes.core.v1.Secret(
 )
 application.register_outputs({{"secret": {output}}})
 """
+_PUBLISHERS = """
+for name, cluster in clusters.items():
+    deploy_application(name, shop.credentials("app", cluster), cluster.resource_options())
+"""
 LEFT = "Left for the next update"
 TOO_MANY_CORES = {"cpu_request": "900", "memory": "768Mi"}
 
@@ -64,12 +69,13 @@ class Shop:
         release: a checkout that the program imports in place of this one.
         has_application: whether the program has the other component.
         has_resource_output: whether the other component has a resource among its outputs.
+        has_publishers: whether each cluster has an application that publishes.
     """
 
     def __init__(self, lab, site, release=None):
         self.lab, self.site, self.release, self.stack = lab, site, release, OwnStack(site, "shop")
         self.primary, self.standby, self.has_resource_output = "east", "west", True
-        self.has_application = True
+        self.has_application, self.has_publishers = True, False
         self.roles = {"primary": "east", "standby": ["west"], "epoch": 1}
         self.clusters = {"east": {}, "west": {}, "asia": {}}
         self.queues, self.links = {"orders": {}, "billing": {}, "backlog": {}}, ["orders"]
@@ -81,6 +87,7 @@ class Shop:
         permissions = dict.fromkeys(("configure", "write", "read"), "^(?!warren[.]|federation: ).*")
         foreign = _FOREIGN.format(output="secret" if self.has_resource_output else "secret.id")
         foreign = foreign if self.has_application else ""
+        foreign += application.PROGRAM + _PUBLISHERS if self.has_publishers else ""
         self.stack.write_text(
             _PROGRAM.format(**vars(self), permissions=permissions) + foreign, self.release
         )
@@ -99,6 +106,14 @@ class Shop:
         self.users = {
             name: one["app"] for name, one in self.stack.read_outputs()["credentials"].items()
         }
+
+    def add_publishers(self):
+        self.has_publishers = True
+        self.queues[application.QUEUE] = {}
+
+    def await_publishers(self):
+        for name in (self.primary, "asia") if self.has_publishers else ():
+            application.await_publishing(self.site, self.users[name], name, "app")
 
     def add_queue(self):
         self.queues[name := f"queue{next(self._numbers)}"] = {}

@@ -22,8 +22,8 @@ from tests.lab.conftest import warren
 from tests.lab.fenced import Roles
 from tests.lab.kube import region_cluster, run_in_broker
 from tests.lab.waiting import poll_until
+from tests.pulumi.aging import deploy_aged_certificates
 from tests.pulumi.conftest import ROOT, MakeProject, needs_pulumi, needs_root
-from tests.support.aged_certificates import age_certificate
 from tests.support.dev import config_without_monitoring
 from tests.support.projects import server
 from warren.clients.stack.region import list_broker_pods
@@ -34,7 +34,6 @@ __all__ = ["server"]
 
 pytestmark = [pytest.mark.engine, needs_pulumi]
 
-SIGNED = "tls:index/locallySignedCert:LocallySignedCert"
 REGIONS = ("east", "west")
 
 SMALL = """
@@ -95,22 +94,7 @@ class Stack(Roles):
         }
 
     def age_certificates(self, prefix: str, left: timedelta) -> datetime:
-        """Deploys certificates with so much time left, and returns their end."""
-        aged: dict[str, dict[str, str]] = {}
-        state = self.export_state()
-        for item in state["deployment"]["resources"]:
-            if item["type"] == SIGNED and item["urn"].rpartition("::")[2].startswith(prefix):
-                key = json.loads(item["inputs"]["caPrivateKeyPem"]["plaintext"])
-                aged[item["urn"]] = age_certificate(item["outputs"]["certPem"], key, left)
-                # The provider goes by the dates in the state, so this `up` does not renew it yet.
-                item["outputs"]["certPem"] = aged[item["urn"]]["certPem"]
-        self.run_pulumi("stack", "import", stdin=json.dumps(state))
-        self.run_pulumi("up", "--yes", "--skip-preview")
-        state = self.export_state()
-        for item in state["deployment"]["resources"]:
-            item.get("outputs", {}).update(aged.get(item["urn"], {}))
-        self.run_pulumi("stack", "import", stdin=json.dumps(state))
-        return max(datetime.fromisoformat(item["validityEndTime"]) for item in aged.values())
+        return deploy_aged_certificates(self.run_pulumi, prefix, left)
 
     def list_changes(self, before: dict[str, Any]) -> list[str]:
         after = self.read_resources()
