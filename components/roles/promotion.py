@@ -35,10 +35,11 @@ from warren.components.state.resources import JOB, PROMOTION, ResourceKey
 from warren.components.topology.job import build_job_spec, mount_annotation
 
 _JOB = Workload("rabbitmq", "promotion")
-_MODULES = [
+MODULES = [
     f"warren_topology_{name}.erl"
     for name in ("reconcile", "promotion", "document", "http", "log", "terms")
 ]
+"""The part of the topology Job's program that a promotion needs. Each module delays it, to be compiled."""
 
 
 def needs_promotion(region: str, dr: Dr) -> bool:
@@ -76,7 +77,7 @@ class Promotion(pulumi.ComponentResource):
     ) -> batch.v1.Job | None:
         """Creates the Job, unless it has declared these roles, and has vanished since."""
         name = f"{self._name_in_state}-promotion"
-        files = pack_erlang_program("warren_topology", only=_MODULES)
+        files = pack_erlang_program("warren_topology", only=MODULES)
         program = self._name_object(json.dumps(files))
         code = core.v1.ConfigMap(
             name,

@@ -33,14 +33,18 @@ main(_) ->
 -spec run(warren_topology_http:client(), binary(), non_neg_integer()) -> ok.
 run(Client, Body, Pause) ->
     warren_topology_http:wait_until_up(Client),
-    Document = warren_topology_rings:add_twins(Client, json:decode(Body)),
-    case Document of
-        #{<<"owner">> := Owner} ->
-            warren_topology_addition:run(Client, Owner, maps:remove(<<"owner">>, Document), Pause);
+    case json:decode(Body) of
+        %% The promotion's job has only the modules that `components/roles/promotion.py` lists.
         #{<<"promotion">> := Declared} -> warren_topology_promotion:complete(Client, Declared);
-        _ -> apply_cluster_document(Client, Document, Body, Pause)
+        Document -> apply_document(Client, warren_topology_rings:add_twins(Client, Document), Body, Pause)
     end,
     warren_topology_log:info("done", []).
+
+-spec apply_document(warren_topology_http:client(), warren_topology_document:document(), binary(),
+                     non_neg_integer()) -> ok.
+apply_document(Client, #{<<"owner">> := Owner} = Document, _, Pause) ->
+    warren_topology_addition:run(Client, Owner, maps:remove(<<"owner">>, Document), Pause);
+apply_document(Client, Document, Body, Pause) -> apply_cluster_document(Client, Document, Body, Pause).
 
 -spec apply_cluster_document(warren_topology_http:client(), warren_topology_document:document(),
                              binary(), non_neg_integer()) -> ok.

@@ -1,0 +1,22 @@
+"""The promotion's Job has only some of the topology's modules, and needs no other."""
+
+from tests.erlang.code import TOPOLOGY, run_script
+from warren.components.roles.promotion import MODULES
+
+PROMOTE = """
+Parameter = fun(Value) -> {200, iolist_to_binary(json:encode(#{value => Value}))} end,
+{Client, _} = warren_topology_fake:client(#{
+    {get, "/api/overview"} => {200, <<"{}">>},
+    {get, "/api/global-parameters/warren_role"} => Parameter(#{epoch => 2, primary => west}),
+    {put, "/api/global-parameters/warren_update"} => {204, <<>>}}),
+Roles = #{promotion => #{primary => west, epoch => 2, lost => [east], port => 15682}},
+warren_topology_reconcile:run(Client, iolist_to_binary(json:encode(Roles)), 0),
+halt(0).
+"""
+
+
+def test_a_promotion_calls_no_module_that_its_job_lacks(erlang):
+    wanted = ["test/warren_topology_fake.erl", *(f"src/{name}" for name in MODULES)]
+    files = {name: TOPOLOGY.files()[name] for name in wanted}
+    done = run_script(erlang, files, f"erlc {' '.join(wanted)} && erl -noshell -eval '{PROMOTE}'")
+    assert (done.code, done.output.split()[-1]) == (0, "done"), done.output
