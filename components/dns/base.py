@@ -203,6 +203,7 @@ def _build_naming_args(
         protect=any(region.protect for region in targets.regions.values()),
         clusters={name: _describe_cluster(cluster) for name, cluster in targets.clusters.items()},
         following=following,
+        has_roles=targets.failover is not None,
     )
 
 

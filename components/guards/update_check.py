@@ -138,7 +138,8 @@ class UpdateCheck:
         self._planned[key] = PlannedResource(
             args.resource, args.props, opts.ignore_changes or (), opts.parent, opts.provider
         )
-        if args.type_ in ACCESS_TYPES:
+        # A failover has held the entry by the aliases that it came with.
+        if args.type_ in ACCESS_TYPES and not get_outage().is_failover:
             return correct_aliases(args, key, self._deployed)
         if parent is not None:
             return self._lost.disconnect_provider(args) or self._transform_child(args, key, parent)

@@ -95,7 +95,9 @@ class AwsDnsZone(pulumi.ComponentResource):
                 [route53.RecordFailoverRoutingPolicyArgs(type=failover)] if failover else None
             ),
             health_check_id=health_check.id if health_check else None,
-            opts=build_global_record_options(self._settings, self._child, ["zoneId", "name", "ttl"])
+            opts=build_global_record_options(
+                self._settings, self._args, self._child, ["zoneId", "name", "ttl"]
+            )
             if failover
             else self._child,
         )

@@ -175,6 +175,7 @@ class AzureDnsZone(pulumi.ComponentResource):
             tags=self._tags,
             opts=build_global_record_options(
                 settings,
+                args,
                 self._child.merge(pulumi.ResourceOptions(ignore_changes=list(_CHECK_RESULTS))),
                 ["resourceGroupName", "dnsConfig", "monitorConfig", "tags"],
             ),

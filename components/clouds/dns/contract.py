@@ -118,6 +118,7 @@ class NamingArgs:
         protect: whether to protect the zone from deletion.
         clusters: the Kubernetes cluster of each region.
         following: how to ask the regions for their role; None without fencing (`dr.fence`).
+        has_roles: whether `order` comes from a primary and its standbys.
     """
 
     context: Context
@@ -126,6 +127,7 @@ class NamingArgs:
     protect: bool = True
     clusters: Mapping[str, RegionCluster] = field(default_factory=dict[str, RegionCluster])
     following: PrimaryFollowing | None = None
+    has_roles: bool = True
 
 
 class Naming(Protocol):

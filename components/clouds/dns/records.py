@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 import pulumi
 
+from warren.components.clouds.dns.contract import NamingArgs
 from warren.components.hold.outage import get_outage
 from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.settings.models.dr import Dr
@@ -47,7 +48,7 @@ def order_regions(naming: NamingBase, dr: Dr) -> tuple[str, ...]:
 
 
 def build_global_record_options(
-    naming: NamingBase, opts: pulumi.ResourceOptions, held: Sequence[str]
+    naming: NamingBase, args: NamingArgs, opts: pulumi.ResourceOptions, held: Sequence[str]
 ) -> pulumi.ResourceOptions:
     """Returns the options of a resource with the regions' order.
 
@@ -56,7 +57,7 @@ def build_global_record_options(
     Args:
         held: the resource's properties that have nothing to do with that order.
     """
-    follows = naming.is_moved_by_updates() or get_outage().is_active_active
+    follows = args.has_roles and (naming.is_moved_by_updates() or get_outage().is_active_active)
     return add_purpose(opts, Purpose.FOLLOWS_ROLES, held=held) if follows else opts
 
 

@@ -66,7 +66,9 @@ class GcpDnsZone(pulumi.ComponentResource):
             ttl=settings.ttl,
             routing_policy=self._build_routing_policy(name) if is_checked else None,
             rrdatas=None if is_checked else self._list_addresses(args.order[0]),
-            opts=build_global_record_options(settings, self._child, ["managedZone", "name", "ttl"]),
+            opts=build_global_record_options(
+                settings, args, self._child, ["managedZone", "name", "ttl"]
+            ),
         )
         self.register_outputs({"name": self.global_name, "name_servers": self.name_servers})
 

@@ -37,7 +37,9 @@ DIFFERENT = {
     "VirtualHost.users": "Secret shop",  # the edit removes the user's own Secret
     "VirtualHost.users_from": "Secret shop",
     "ShovelLink.delete_after": "(Secret|Job) link-west",  # only whether the Job awaits the link
-    r"azure\.Cluster\.(login|tenant)": "Outputs .*",  # the kubeconfig: providers are not held
+    r"aws\.Cluster\.admins": r"Access\w+ east-admin-.*",  # an alias renames the default administrator
+    # The kubeconfig: providers are not held.
+    r"azure\.Cluster\.(login|tenant)|aws\.Cluster\.region": r"Outputs \S+Cluster east",
 }
 """What may differ. A given password is what the new primary needs to serve."""
 
