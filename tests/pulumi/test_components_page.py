@@ -50,9 +50,8 @@ def test_the_stack_that_grows_is_healthy_at_each_step_and_fails_over(start_site)
     stack.await_replica(len(orders) + len(bills))
 
     lab.cut("east")
-    assert 'Failover(primary="west", standby=["east"], epoch=2, lost=["east"])' in stack.warren(
-        *FAIL_OVER
-    )
+    roles = 'primary="west", standby=["east"], epoch=2, lost=["east"], opened_epoch=2'
+    assert f"Failover({roles})" in stack.warren(*FAIL_OVER)
     consume(users["west"]["worker"], "west", "orders.work", orders)
     publish(users["west"]["shop"], "west", "orders", "new", new := name_messages("in west"))
     consume(users["asia"]["worker"], "asia", "orders.work", new)
@@ -60,7 +59,6 @@ def test_the_stack_that_grows_is_healthy_at_each_step_and_fails_over(start_site)
     consume(users["west"]["worker"], "west", "invoices", bills | new)
     west = json.loads(users["west"]["shop"]["client.json"])["regions"]["west"]["host"]
     poll_until(lambda: [str(one) for one in resolver.resolve("amqp.mq.example.com")] == [west])
-    roles = 'primary="west", standby=["east"], epoch=2, lost=["east"]'
     program = page.STANDBY.replace('primary="east", standby=["west"], epoch=1', roles)
     stack.write_text(program + names + EXPORT)
     stack.update_without_loss()

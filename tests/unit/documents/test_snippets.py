@@ -73,7 +73,7 @@ SURROUNDINGS = """
 import pulumi, pulumi_aws, pulumi_kubernetes
 from types import SimpleNamespace
 from pulumi import ResourceOptions
-from pulumi_kubernetes.core.v1 import Secret
+from pulumi_kubernetes.core.v1 import Namespace, Secret
 from warren.components import *
 from warren.components import aws, azure, coredns, gcp
 

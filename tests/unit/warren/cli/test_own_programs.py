@@ -283,24 +283,32 @@ def store_record(state: list[StateEntry], region: str, outputs: StackOutputs[str
 
 
 @pytest.mark.parametrize(
-    ("declared_by", "change"),
+    ("declared_by", "change", "opened"),
     [
-        ("Failover", 'Failover(primary="west", standby=["east"], epoch=2, lost=["east"])'),
-        ("Estate", 'dr={"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]}'),
+        (
+            "Failover",
+            'Failover(primary="west", standby=["east"], epoch=2, lost=["east"]',
+            ", opened_epoch=2)",
+        ),
+        (
+            "Estate",
+            'dr={"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]',
+            ', "opened_epoch": 2}',
+        ),
     ],
 )
 def test_a_failover_in_the_survivors_stack_prints_the_programs_change(
-    fake_stack, state, tmp_path, monkeypatch, declared_by, change
+    fake_stack, state, tmp_path, monkeypatch, declared_by, change, opened
 ):
     monkeypatch.setattr(failover, "HEARTBEAT_SILENCE_SECONDS", 0.1)
     fake_stack.regions["east"].lost = fake_stack.regions["west"].echo = True
     store_record(state, "west", replace(fake_stack.outputs, declared_by=declared_by))
     command, own = "failover --to west --lost east", tmp_path / "own"
-    assert change in run(f"{command} --file-only", own).stdout
+    assert change + opened[-1] in run(f"{command} --file-only", own).stdout
     assert fake_stack.regions["west"].role == (1, "east")
     result = run(f"{command} --yes", own)
     assert (result.exit_code, fake_stack.regions["west"].role) == (0, (2, "west")), result.output
-    assert change in result.stdout
+    assert change + opened in result.stdout
     assert "warren up" not in result.output
     assert (own / "Pulumi.live.yaml").read_text() == "config: {}\n"
 
