@@ -2,8 +2,8 @@
 %% Its records are written as tuples, since not every image has RabbitMQ's header files.
 -module(warren_replication_amqp).
 
--export([load_client/0, connect_locally/1, connect/1, connect/2, parse_vhost/2, inspect/2, consume/3, publish/4,
-         reply/3, correlation_id/1, acknowledge/2]).
+-export([load_client/0, connect_locally/1, connect/1, connect/2, replace_silent/2, parse_vhost/2, inspect/2,
+         consume/3, consume/4, publish/4, reply/3, correlation_id/1, acknowledge/2]).
 
 -export_type([channel/0]).
 
@@ -17,6 +17,7 @@
 -define(VIRTUAL_HOST, 4).
 %% Milliseconds.
 -define(TIMEOUT, 5000).
+-define(PING_TIMEOUT, 1000).
 -define(CHUNK, 262_144).
 %% What a first connection by TLS needs besides amqp_client. A release of Erlang may lack some.
 -define(DIALING_MODULES, [uri_parser, uri_string, dtls_record, dtls_v1, ssl_session, tls_client_connection,
@@ -43,6 +44,26 @@ connect(Uris) -> connect(Uris, <<"/">>).
 connect(Uris, Vhost) ->
     Connect = fun(Uri) -> start_connection(parse_uri(Uri, Vhost)) end,
     open_channel(warren_replication_dialer:connect_first(Uris, Connect, fun close_connection/1)).
+
+%% Returns a new channel if another connection opens while this one does not answer, and else the same one.
+%% Heartbeats take three times as long to find a lost broker, and shorter ones would end a connection that is
+%% only slow. A slow network or region delays the new connection too.
+-spec replace_silent(channel(), [binary(), ...]) -> channel().
+replace_silent({_, Channel} = Old, Uris) ->
+    {_, Ping} = spawn_monitor(fun() -> amqp_channel:call(Channel, {'basic.qos', 0, 0, false}) end),
+    receive {'DOWN', Ping, _, _, _} -> Old
+    after ?PING_TIMEOUT ->
+            New = try connect(Uris) catch exit:{cannot_connect, _} -> Old end,
+            IsSilent = demonitor(Ping, [flush, info]),
+            {Kept, Other} = case IsSilent of true -> {New, Old}; false -> {Old, New} end,
+            _ = Other =:= Kept orelse abandon(Other),
+            Kept
+    end.
+
+-spec abandon(channel()) -> pid().
+abandon({Connection, Channel}) ->
+    true = unlink(Channel) andalso unlink(Connection),
+    spawn(fun() -> close_connection(Connection) end).
 
 -spec parse_uri(binary(), binary()) -> tuple().
 parse_uri(Uri, Vhost) ->
@@ -99,13 +120,16 @@ close_connection(Connection) ->
 %% Returns the consumer's tag. The caller gets {{'basic.deliver', Consumer, Tag, Redelivered, Exchange,
 %% RoutingKey}, {amqp_msg, Properties, Body}}.
 -spec consume(channel(), binary(), no_ack | {prefetch, pos_integer()}) -> binary().
-consume({_, Channel}, Queue, Mode) ->
+consume(Channel, Queue, Mode) -> consume(Channel, Queue, Mode, []).
+
+-spec consume(channel(), binary(), no_ack | {prefetch, pos_integer()}, Arguments :: [tuple()]) -> binary().
+consume({_, Channel}, Queue, Mode, Arguments) ->
     _ = case Mode of
             {prefetch, Count} ->
                 {'basic.qos_ok'} = amqp_channel:call(Channel, {'basic.qos', 0, Count, false});
             _ -> ok
         end,
-    Method = {'basic.consume', 0, Queue, <<>>, false, Mode =:= no_ack, false, false, []},
+    Method = {'basic.consume', 0, Queue, <<>>, false, Mode =:= no_ack, false, false, Arguments},
     {'basic.consume_ok', Consumer} = amqp_channel:subscribe(Channel, Method, self()),
     receive {'basic.consume_ok', Consumer} -> Consumer after ?TIMEOUT -> exit({not_subscribed, Queue}) end.
 

@@ -1,7 +1,8 @@
 %% Connects to a region without waiting for one broker or address.
 %%
 %% A load balancer leads to a lost broker for many seconds, and such an attempt takes all of its time limit.
-%% So another one starts each second beside those that wait, as in RFC 8305, and the first to succeed is kept.
+%% So another one starts twice a second beside those that wait, as in RFC 8305, and the first to succeed
+%% is kept.
 -module(warren_replication_dialer).
 
 -export([connect_first/3]).
@@ -9,7 +10,7 @@
 -type result() :: {ok, term()} | {error, term()}.
 
 %% Milliseconds between two attempts.
--define(DELAY, 1000).
+-define(DELAY, 500).
 -define(ATTEMPTS, 8).
 
 %% Returns the first connection, and closes any later ones; an error if all attempts so far have failed, or

@@ -26,13 +26,19 @@
 -define(TIMEOUT, 30_000).
 %% Milliseconds without one after which the sender is probed.
 -define(PROBE_AFTER, 1000).
+%% Milliseconds between two requests to a silent sender. Its successor answers the next one with a reset.
+-define(ASK_AGAIN, 250).
 -define(REPLY_TO, <<"amq.rabbitmq.reply-to">>).
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
 run(Source, #{peers := Peers} = Config) ->
-    Channel = warren_replication_amqp:connect(maps:get(Source, Peers)),
+    receive_chunks(use_channel(Source, Config, warren_replication_amqp:connect(maps:get(Source, Peers)))).
+
+-spec use_channel(binary(), warren_replication_config:config(), warren_replication_amqp:channel()) ->
+          #receiver{}.
+use_channel(Source, Config, Channel) ->
     _ = warren_replication_amqp:consume(Channel, ?REPLY_TO, no_ack),
-    receive_chunks(open_session(Source, Config, Channel)).
+    open_session(Source, Config, Channel).
 
 -spec open_session(binary(), warren_replication_config:config(), warren_replication_amqp:channel()) ->
           #receiver{}.
@@ -60,8 +66,22 @@ receive_chunks(#receiver{parts = {Parts, _}} = Receiver) ->
         {{'basic.deliver', _, _, _, _, _}, {amqp_msg, Properties, Body}} ->
             Correlation = warren_replication_amqp:correlation_id(Properties),
             receive_chunks(give_credit(handle_chunk(Correlation, Body, Receiver)))
-    after case Parts of [] -> ?PROBE_AFTER; _ -> 0 end ->
-            receive_chunks(case Parts of [] -> probe_sender(Receiver); _ -> store_parts(Receiver) end)
+    after find_pause(Receiver) ->
+            receive_chunks(case Parts of [] -> check_connection(Receiver); _ -> store_parts(Receiver) end)
+    end.
+
+-spec find_pause(#receiver{}) -> non_neg_integer().
+find_pause(#receiver{parts = {[_ | _], _}}) -> 0;
+find_pause(#receiver{version = 2, heard = Heard}) -> max(?ASK_AGAIN, Heard + ?PROBE_AFTER - now_ms());
+find_pause(_) -> ?PROBE_AFTER.
+
+%% The connection may lead to a broker that is lost, while the other region goes on.
+-spec check_connection(#receiver{}) -> #receiver{}.
+check_connection(#receiver{source = Source, config = #{peers := Peers} = Config, channel = Old} = Receiver) ->
+    Probed = probe_sender(Receiver),
+    case warren_replication_amqp:replace_silent(Old, maps:get(Source, Peers)) of
+        Old -> Probed;
+        New -> use_channel(Source, Config, New)
     end.
 
 %% A request is lost with the broker whose sender has taken it. A probe tells that from a slow sender: it is
@@ -70,8 +90,12 @@ receive_chunks(#receiver{parts = {Parts, _}} = Receiver) ->
 -spec probe_sender(#receiver{}) -> #receiver{}.
 probe_sender(#receiver{heard = Heard, version = Version} = Receiver) ->
     now_ms() - Heard < ?TIMEOUT orelse exit(no_reply),
-    _ = Version =:= 2 orelse publish(<<(name_request(Receiver))/binary, "-probe">>, <<>>, Receiver),
-    give_credit(Receiver).
+    case Version of
+        2 -> send_request(#{}, Receiver);
+        _ ->
+            publish(<<(name_request(Receiver))/binary, "-probe">>, <<>>, Receiver),
+            Receiver
+    end.
 
 -spec handle_chunk(undefined | binary(), binary(), #receiver{}) -> #receiver{}.
 handle_chunk(Correlation, Body, #receiver{version = Version} = Receiver) ->

@@ -37,6 +37,9 @@
 %% Milliseconds after which a part is sent without news, and after which a receiver counts as gone.
 -define(KEEPALIVE, 250).
 -define(ABANDONED, 60_000).
+%% Milliseconds after its last request for which a receiver counts as present.
+-define(PRESENT, 2000).
+-define(LEADER_ATTEMPTS, 20).
 %% Bytes of messages in a part, beyond its last batch.
 -define(PART, 2_097_152).
 %% With synchronous queues: milliseconds for which requests stay unacknowledged, and how many may.
@@ -47,9 +50,26 @@
 run(Peer, #{vhost := Vhost} = Config) ->
     Channel = warren_replication_amqp:connect_locally(Vhost),
     Count = case Config of #{synchronous := #{}} -> ?PREFETCH; _ -> 1 end,
-    _ = warren_replication_amqp:consume(Channel, <<"warren.replication.", Peer/binary>>, {prefetch, Count}),
+    Queue = <<"warren.replication.", Peer/binary>>,
+    await_leader(warren_replication_queues:find(Vhost, Queue), ?LEADER_ATTEMPTS),
+    %% Or the sender of a lost broker would get every second request, until the cluster gives that broker up.
+    #{term := Term} = ra:key_metrics(warren_replication_store:member()),
+    _ = warren_replication_amqp:consume(Channel, Queue, {prefetch, Count}, [{<<"x-priority">>, long, Term}]),
     warren_replication_status:update({sender, Peer}, #{process => self()}),
     serve(#sender{peer = Peer, config = Config, channel = Channel}).
+
+%% A sender mostly starts after the loss of a broker, which may have led the queue of requests too. RabbitMQ
+%% would wait for that leader until the cluster gives the broker up.
+-spec await_leader(none | warren_replication_queues:queue(), Attempts :: non_neg_integer()) -> ok.
+await_leader(#{type := quorum} = Queue, Attempts) when Attempts > 0 ->
+    Leader = warren_replication_queues:find_leader(Queue),
+    case ra:consistent_query(Leader, {erlang, is_tuple, []}, ?KEEPALIVE) of
+        {ok, _, _} -> ok;
+        _ ->
+            timer:sleep(?INTERVAL),
+            await_leader(Queue, Attempts - 1)
+    end;
+await_leader(_, _) -> ok.
 
 %% Has the synchronizer told when the receiver has met a demand. One ends with the receiver's session.
 -spec demand(binary(), warren_replication_demands:demand()) -> ok.
@@ -115,8 +135,10 @@ count_credit(#stream{version = 2, request = #{credit := Credit}, bytes = Bytes})
 count_credit(#stream{version = 1}) -> 0.
 
 -spec handle_request(invalid | request(), tuple(), #sender{}) -> #sender{}.
-handle_request(#{number := 1, cursors := _} = Request, Address, Sender) ->
-    case {is_map_key(credit, Request) andalso warren_replication_store:is_upgraded(), Request} of
+handle_request(#{number := 1, cursors := _} = Request, Address, #sender{stream = Stream} = Sender) ->
+    case is_superseded(Request, Stream)
+        orelse {is_map_key(credit, Request) andalso warren_replication_store:is_upgraded(), Request} of
+        true -> Sender;
         {true, _} -> open_stream(2, Request, Address, close_stream(Sender));
         %% This region has gone back to before its upgrade, and version 1 could not say so.
         {false, #{checkpoint := {_, _}}} -> send_reset(Address, Sender);
@@ -138,6 +160,12 @@ handle_request(#{session := Id, number := Number} = Request, Address,
                                                         address = Address}})
     end;
 handle_request(_, Address, Sender) -> send_reset(Address, Sender).
+
+%% A connection that the receiver has given up may deliver its request late.
+-spec is_superseded(request(), none | #stream{}) -> boolean().
+is_superseded(#{clock := Clock}, #stream{request = #{clock := Later}, asked = Asked}) ->
+    Clock < Later andalso now_ms() - Asked < ?PRESENT;
+is_superseded(_, _) -> false.
 
 -spec send_reset(tuple(), #sender{}) -> #sender{}.
 send_reset(Address, #sender{channel = Channel} = Sender) ->
