@@ -8,8 +8,8 @@ from warren.components.settings.models.links.base import LinkBase, enumerate_lin
 from warren.components.settings.models.links.users import MAX_COMMON_NAME_LENGTH, link_user_name
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import is_in_region
-from warren.components.settings.rabbitmq.arguments import APPLY_TO_EXCHANGES
-from warren.components.settings.rabbitmq.patterns import matches_pattern, validate_match_time
+from warren.components.settings.rabbitmq.patterns import validate_match_time
+from warren.components.settings.rabbitmq.policy_selection import EXCHANGE, list_matching_policies
 from warren.components.settings.rules.primary_links import has_primary_end
 from warren.components.settings.validation.model import Finding, chain_findings, prefix_findings
 from warren.components.settings.validation.suggestions import describe_undeclared
@@ -93,13 +93,9 @@ def find_overriding_policies(settings: Settings) -> Iterator[Finding]:
     for number, link in enumerate_links(settings.links):
         vhost = link.find_vhost(settings.topology.vhosts)
         for name in link.exchanges_with_policy(vhost):
-            for key, policy in vhost.policies.items():
+            for key in list_matching_policies(vhost.policies, EXCHANGE, name):
                 # A policy of `all` may have keys of queues only, which the exchange does not miss.
-                applies = (
-                    policy.apply_to in APPLY_TO_EXCHANGES
-                    and "alternate-exchange" in policy.definition
-                )
-                if applies and matches_pattern(policy.pattern, name):
+                if "alternate-exchange" in vhost.policies[key].definition:
                     yield (
                         ("topology", "vhosts", link.vhost, "policies", key),
                         f"matches exchange '{name}' of {name_key('links', number)}, and only one policy "
