@@ -20,6 +20,16 @@ _LOAD_JOB = """
 [begin code:purge(Module), {module, _} = code:load_file(Module) end
  || {Module, _} <- code:all_loaded(), lists:prefix("warren_topology_", atom_to_list(Module))], ok
 """
+# RabbitMQ collects the garbage of all processes after each section of an import: most of a seed's CPU time.
+_SKIP_COLLECTION = """
+{ok, {_, [{_, {_, Forms}}]}} = beam_lib:chunks(code:which(rabbit_runtime), [abstract_code]),
+Idle = fun({function, At, gc_all_processes, 0, _}) ->
+               {function, At, gc_all_processes, 0, [{clause, At, [], [], [{atom, At, ok}]}]};
+          (Form) -> Form
+       end,
+{ok, Module, Code} = compile:forms(lists:map(Idle, Forms)),
+{module, _} = code:load_binary(Module, "", Code), ok
+"""
 _FORGET = """
 [rabbit_vhost:delete(Vhost, <<"test">>) || Vhost <- rabbit_vhost:list_names()],
 [rabbit_runtime_parameters:clear_global(Name, <<"test">>)
@@ -44,6 +54,7 @@ def run_lone_broker(directory: Path) -> Generator[Cluster]:
         cluster.broker.settings["log.console.level"] = "warning"
         cluster.start()
         cluster.wait_until_started()
+        cluster.evaluate(_SKIP_COLLECTION)
         cluster.put("users", "admin", password="admin", tags="administrator")
         cluster.put("users", "monitoring", password="monitoring", tags="monitoring")
         yield cluster
