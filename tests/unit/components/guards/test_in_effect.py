@@ -9,11 +9,13 @@ from tests.support.vhost_programs import (
     SECRETS,
     add_catch_all,
     define_policy,
+    define_ring,
     write_program,
 )
 from tests.unit.components.guards.updates import deploy
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
+from warren.values import reveal_secrets
 
 in_both_forms = pytest.mark.parametrize("form", FORMS)
 
@@ -135,3 +137,14 @@ def test_a_stack_file_warns_of_a_standby_and_a_link_that_take_less():
     }
     warnings = list_warnings(parse(values))
     assert [sum(part in text for text in warnings) for part in _UNEQUAL] == [1] * 5, warnings
+
+
+@in_both_forms
+def test_an_upgrade_runs_the_job_that_mends_a_ring(form):
+    program = write_program(form, define_ring(a=8, b=8))
+    deployed = deploy_by_release(MERGING_RELEASE, program)
+    update = deployed.prepare_next().run(program)
+    name = "shop-east" if form == "components" else "east-topology"
+    (job,) = (urn for urn in deployed.outputs if urn.endswith(f":Job::{name}"))
+    before, after = deployed.outputs[job], reveal_secrets(update.outputs[job])
+    assert (before["metadata"], before["spec"]) != (after["metadata"], after["spec"])
