@@ -36,15 +36,12 @@ run(Client, Body, Pause) ->
     case json:decode(Body) of
         %% The promotion's job has only the modules that `components/roles/promotion.py` lists.
         #{<<"promotion">> := Declared} -> warren_topology_promotion:complete(Client, Declared);
-        Document -> apply_document(Client, warren_topology_rings:add_twins(Client, Document), Body, Pause)
+        #{<<"owner">> := Owner} = Whole ->
+            Document = warren_topology_rings:add_twins(Client, maps:remove(<<"owner">>, Whole)),
+            warren_topology_addition:run(Client, Owner, Document, Pause);
+        Whole -> apply_cluster_document(Client, warren_topology_rings:add_twins(Client, Whole), Body, Pause)
     end,
     warren_topology_log:info("done", []).
-
--spec apply_document(warren_topology_http:client(), warren_topology_document:document(), binary(),
-                     non_neg_integer()) -> ok.
-apply_document(Client, #{<<"owner">> := Owner} = Document, _, Pause) ->
-    warren_topology_addition:run(Client, Owner, maps:remove(<<"owner">>, Document), Pause);
-apply_document(Client, Document, Body, Pause) -> apply_cluster_document(Client, Document, Body, Pause).
 
 -spec apply_cluster_document(warren_topology_http:client(), warren_topology_document:document(),
                              binary(), non_neg_integer()) -> ok.
