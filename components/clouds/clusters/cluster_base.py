@@ -12,7 +12,7 @@ from warren.components.clouds.clusters.host import Host, get_hosts
 from warren.components.clouds.clusters.lookups import ANSWERS, Lookup, Lookups
 from warren.components.clouds.clusters.provider import create_kubernetes_provider
 from warren.components.clouds.clusters.readers import Readers, grant_read_access
-from warren.components.hold.outputs import hold_output
+from warren.components.hold.outputs import hold_output, read_held_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.models.clouds.base import ClusterSettings
 from warren.components.settings.models.clouds.existing_network import ExistingNetwork
@@ -106,10 +106,13 @@ class ManagedCluster(pulumi.ComponentResource):
 
     def _register_attributes(self, **more: pulumi.Input[Any]) -> None:
         """Sets `more` as attributes, and registers them and those of all clusters as outputs."""
-        described = ("egress", "pods", "volume_key", "load_balancer_annotations")
+        described = ("egress", "pods", "volume_key")
         values = {**{name: getattr(self, name) for name in described}, **more}
         vars(self).update({name: hold_output(self, name, value) for name, value in values.items()})
-        names = ("provider", "kubeconfig", "cluster_name", *values)
+        # It stays a plain mapping, since a preview has to know a Service's annotations by their keys.
+        annotations = "load_balancer_annotations"
+        vars(self)[annotations] = read_held_outputs(self).get(annotations, vars(self)[annotations])
+        names = ("provider", "kubeconfig", "cluster_name", annotations, *values)
         answers = {ANSWERS: self._lookups.answers} if self._lookups else {}
         self.register_outputs({name: getattr(self, name) for name in names} | answers)
 

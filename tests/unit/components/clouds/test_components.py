@@ -2,6 +2,7 @@
 
 import inspect
 import json
+import re
 import runpy
 import sys
 from functools import cache
@@ -146,9 +147,8 @@ def test_a_region_is_a_cluster_with_addresses_and_a_storage_class(cloud):
 def test_every_documented_attribute_has_a_value(cloud):
     attributes = run_cluster(cloud)[1]
     assert all(attributes.values()), attributes
-    assert all(
-        f"\n    {name}: " in inspect.getdoc(import_components(cloud).Cluster) for name in attributes
-    )
+    source = inspect.getsource(import_components(cloud).Cluster)
+    assert all(re.search(rf'\n    {name}: .*\n    """', source) for name in attributes)
 
 
 @pytest.mark.parametrize(
