@@ -81,7 +81,7 @@ class DeployedState:
     unchanged: Collection[str] = ()
     unfinished: Unfinished = field(default_factory=Unfinished)
     records: Mapping[str, ResourceRecord] = field(default_factory=dict[str, ResourceRecord])
-    application_objects: Sequence[ApplicationObject] = ()
+    application_objects: Sequence[ApplicationObject] = field(default_factory=list)
 
     @functools.cached_property
     def objects(self) -> Mapping[ResourceKey, str]:
