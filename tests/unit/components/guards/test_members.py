@@ -51,7 +51,8 @@ def test_a_lost_members_objects_leave_the_callers_provider_and_new_ones_wait():
     providers = {(one.provider or "").rpartition("::")[2] for one in select_custom(update).values()}
     assert "east-while-lost" in providers
     assert "east" not in providers
-    assert set(update.read) == {"new-east"}
+    assert "new-east" not in {*update.read, *(one.name for one in update.registered.values())}
+    assert "Secret new-east" in update.read_summary()
 
 
 def test_the_stand_in_can_delete_in_the_update_that_brings_its_region_back_and_then_stays():
