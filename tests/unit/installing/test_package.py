@@ -232,7 +232,7 @@ def test_an_editor_explains_an_argument_and_its_keys(python, tmp_path):
 def test_an_editor_offers_only_the_members_that_the_reference_promises(python, tmp_path):
     promised = {item.name: set(item.outputs) for item in describe_components()[0]}
     promised["ClusterReference"] = set()
-    promised["RabbitMQCluster"] |= {"authority", "failover"}
+    promised["RabbitMQCluster"] |= {"authority", "failover", "resource_options"}
     promised["Estate"] |= {"authority", "failover", "exports"}
     promised["VirtualHost"].add("credentials")
     promised["Failover"].add("from_config")
