@@ -96,6 +96,8 @@ class ApiServer:
 
     def _apply(self, path, body):
         old = self.objects.get(path)
+        if "managedFields" in body["metadata"]:
+            return 400, {"reason": "BadRequest", "message": "metadata.managedFields must be nil"}
         if old is not None and old["applied"] == body:
             return 200, old
         if old is not None and body["kind"] == "Job" and old["applied"].get("spec") != body["spec"]:

@@ -13,14 +13,16 @@ from warren.clients.objects import ObjectRef
 from warren.components.shared.engine_protocol import READ_STATE, UNCHANGED
 from warren.deploy.engines.embedded import certificates, objects, passwords
 from warren.deploy.engines.embedded.clusters import Clusters, stored_identity
+from warren.deploy.engines.embedded.ignore_changes import select_live_paths
 from warren.deploy.engines.embedded.progress_lines import prefix_with_region
 from warren.deploy.engines.embedded.unchanged import find_unchanged_objects
 from warren.errors import WarrenError
 from warren.plan import offline, renewal
+from warren.plan.comparison.ignore_changes import apply_ignore_changes
 from warren.plan.differences import diff
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
 from warren.plan.model import Plan
-from warren.plan.replacement import replacement_paths
+from warren.plan.replacement import paths_hidden_from_plan, replacement_paths
 from warren.plan.sdk.monitor import Registration, RegistrationResult
 from warren.plan.state import StackState, StateEntry
 from warren.project.progress import Progress
@@ -180,7 +182,11 @@ class ApplyHandler:
         self, registration: Registration, entry: StateEntry, old: StateEntry | None
     ) -> RegistrationResult:
         cluster = self._clusters.provider_cluster(registration.provider, registration.name)
-        body = objects.build_body(registration.type, registration.inputs)
+        if old is not None:
+            # As with Pulumi the state keeps what was applied, so that a later update sees a held change.
+            ignored = paths_hidden_from_plan(registration.ignore_changes)
+            entry = replace(entry, inputs=apply_ignore_changes(old.inputs, entry.inputs, ignored))
+        body = objects.build_body(registration.type, entry.inputs)
         ref = objects.make_reference(body)
         progress = prefix_with_region(registration.provider, self._progress)
         changes = diff(old.inputs, entry.inputs) if old is not None else []
@@ -209,11 +215,11 @@ class ApplyHandler:
                 registration.timeouts.get("create" if old is None else "update")
             ),
             progress=progress,
-            ignored=registration.ignore_changes,
+            ignored=select_live_paths(body["kind"], registration.ignore_changes),
             last_applied=old.outputs if old and not (old.intent or changes or leftovers) else None,
         )
         self._delete_renamed_objects(cluster, old, leftovers)
-        outputs = objects.object_outputs(live, registration.inputs)
+        outputs = objects.object_outputs(live, entry.inputs)
         entry = replace(entry, id=str(ref), outputs=outputs)
         operation = {"created": "create", "updated": "update", "replaced": "replace"}.get(
             what, "same"

@@ -2,7 +2,7 @@
 
 Server-side apply removes a field that is omitted, unless another manager owns it. So an ignored field is
 omitted if another manager owns it, and otherwise sent with its live value (Kubernetes, "Server-Side Apply",
-Transferring ownership).
+Transferring ownership). Where the API server adds fields of its own, the last applied value is sent instead.
 """
 
 from __future__ import annotations
@@ -13,6 +13,18 @@ from typing import Any, cast
 
 from warren.clients.kubernetes import FIELD_MANAGER
 from warren.values import value_at
+
+
+def select_live_paths(kind: str, ignored: Sequence[str]) -> list[str]:
+    """Returns the ignored paths whose live values may be sent back.
+
+    The API server refuses its own additions to the metadata, and to a Job's template once the Job is new.
+    """
+    return [
+        path
+        for path in ignored
+        if path != "metadata" and not (kind == "Job" and path.startswith("spec.template"))
+    ]
 
 
 def keep_ignored_fields(

@@ -24,6 +24,8 @@ class Rolled(ApiServer):
     """Its StatefulSets are ready at once."""
 
     def status(self, body):
+        if body["kind"] != "StatefulSet":
+            return super().status(body)
         wanted = (body.get("spec") or {}).get("replicas", 3)
         return {"readyReplicas": wanted, "updatedReplicas": wanted}
 
@@ -88,3 +90,43 @@ def test_up_keeps_an_ignored_field_that_it_manages(make_project, server):
     server.objects[SET]["spec"]["replicas"] = 5
     run_embedded_up(make_project(PROGRAM, wait=2))
     assert server.objects[SET]["applied"]["spec"]["replicas"] == 5
+
+
+HELD = """
+import pulumi, pulumi_kubernetes as k
+from pulumi_kubernetes import batch, core
+config = pulumi.Config("small")
+provider = k.Provider("p", kubeconfig="kubeconfig", context="test")
+def hold(*paths):
+    ignored = list(paths) if config.get("held") else None
+    return pulumi.ResourceOptions(provider=provider, ignore_changes=ignored)
+labels, roles = {"team": config.get("team") or "a"}, {"primary": config.get("primary") or "east"}
+core.v1.ConfigMap("zone", metadata={"name": "zone", "namespace": "space", "labels": labels},
+    data=roles, opts=hold("metadata"))
+batch.v1.Job("apply", metadata={"name": "apply", "namespace": "space"},
+    spec={"template": {"metadata": {"labels": labels, "annotations": roles}, "spec": {"containers": []}}},
+    opts=hold("metadata", "spec.template.spec", "spec.template.metadata.labels"))
+"""
+ZONE = "/api/v1/namespaces/space/configmaps/zone"
+JOB = "/apis/batch/v1/namespaces/space/jobs/apply"
+
+
+def test_held_paths_do_not_send_the_api_servers_fields_back(make_project, server):
+    run_embedded_up(make_project(HELD))
+    server.objects[ZONE]["metadata"]["managedFields"] = [{"manager": "warren"}]
+    server.objects[JOB]["spec"]["template"]["metadata"]["labels"]["controller-uid"] = "1"
+    run_embedded_up(make_project(HELD, held="failover", team="b", primary="west"))
+    zone, job = server.objects[ZONE]["applied"], server.objects[JOB]["applied"]
+    assert zone["metadata"] == {"name": "zone", "namespace": "space", "labels": {"team": "a"}}
+    assert zone["data"] == {"primary": "west"}
+    assert job["spec"]["template"]["metadata"] == {
+        "labels": {"team": "a"},
+        "annotations": {"primary": "west"},
+    }
+
+
+def test_held_change_is_applied_by_the_next_update(make_project, server):
+    run_embedded_up(make_project(HELD))
+    run_embedded_up(make_project(HELD, held="failover", team="b", primary="west"))
+    run_embedded_up(make_project(HELD, team="b", primary="west"))
+    assert server.objects[ZONE]["metadata"]["labels"] == {"team": "b"}
