@@ -50,7 +50,8 @@ warren_watchdog:order({direct, #{open => Open, needs_lease => false, exempt => [
 """
 
 _CLOSE_CONNECTIONS = """
-rabbit_connection_tracking:close_connections(rabbit_connection_tracking:list_of_user(User), "closed", 0)
+[warren_replication_stomp:close_connection(One, "closed")
+ || One <- rabbit_connection_tracking:list_of_user(User)]
 """
 
 _FORGET_SYNCHRONIZER = """

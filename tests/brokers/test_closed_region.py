@@ -14,6 +14,11 @@ from tests.support.stream_client import StreamClient
 
 _MQTT_CONNECT = b"\x10\x17\x00\x04MQTT\x04\xc2\x00\x3c\x00\x01c\x00\x03app\x00\x03app"
 _STOMP_CONNECT = b"CONNECT\naccept-version:1.2\nhost:/\nlogin:app\npasscode:app\n\n\0"
+_COUNT_CONNECTIONS = 'length(rabbit_connection_tracking:list_of_user(<<"app">>))'
+# The watchdog has not looked at the connections yet when the publish comes.
+_EXPIRE_LEASE = """
+sys:suspend(warren_watchdog), warren_watchdog_access:admit(true, none, [<<"guest">>])
+"""
 
 
 @pytest.fixture(scope="module", params=[False, True], ids=["limits", "watchdog"])
@@ -77,3 +82,26 @@ def test_limit_that_is_no_fence_is_refused_as_in_plain_rabbitmq(regions):
     regions.primary.put("user-limits", "barred", "max-connections", value=0)
     with pytest.raises(pika.exceptions.ProbableAccessDeniedError, match="connection limit"):
         connect_by_amqp(regions.primary, "barred", "barred")
+
+
+def connect_by_stomp(region) -> socket.socket:
+    connection = socket.create_connection((HOST, region.broker.ports["stomp"]), SECONDS)
+    connection.sendall(_STOMP_CONNECT)
+    assert connection.recv(4096).startswith(b"CONNECTED")
+    return connection
+
+
+def test_open_stomp_connections_end_without_an_error_frame(regions):
+    old = regions.primary
+    wait_until(lambda: not old.evaluate(_COUNT_CONNECTIONS))
+    with connect_by_stomp(old) as idle, connect_by_stomp(old) as publisher:
+        wait_until(lambda: old.evaluate(_COUNT_CONNECTIONS) == 2)
+        if old.broker.has_watchdog:
+            old.evaluate(_EXPIRE_LEASE)
+            publisher.sendall(b"SEND\ndestination:/topic/late\n\nbody\0")
+            assert publisher.recv(4096) == b""
+            old.evaluate("sys:resume(warren_watchdog)")
+        regions.switch_over()
+        old.close_connections("app")
+        assert (idle.recv(4096), publisher.recv(4096)) == (b"", b"")
+    wait_until(lambda: not old.evaluate(_COUNT_CONNECTIONS))

@@ -101,7 +101,8 @@ REPLICATION = Application(APPS / "warren_replication")
 WATCHDOG = Application(
     APPS / "warren_watchdog",
     shared=[
-        REPLICATION.folder / f"src/warren_replication_{name}.erl" for name in ("alarms", "logins")
+        REPLICATION.folder / f"src/warren_replication_{name}.erl"
+        for name in ("alarms", "logins", "stomp")
     ],
 )
 ROLLOUT = Application(APPS / "warren_rollout")

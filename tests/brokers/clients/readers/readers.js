@@ -31,8 +31,7 @@ mqtt
 const connectHeaders = { host: "/", login: "app", passcode: "app" };
 const servers = new stompit.ConnectFailover([{ host: "127.0.0.1", port: STOMP, connectHeaders }]);
 servers.on("error", logError("stompit"));
-// RabbitMQ ends an open STOMP connection with an ERROR frame, at which stompit gives up by default.
-const channel = new stompit.Channel(servers, { recoverAfterApplicationError: true });
+const channel = new stompit.Channel(servers);
 channel.subscribe({ destination: "/amq/queue/stompit" }, (error, message) => {
   if (error) return logError("stompit")(error);
   message.readString("utf-8", (_, body) => print("stompit", body));

@@ -25,8 +25,10 @@ close_connections(Broker, Users, Untracked, Now) ->
             Previous = warren_agent_cache:get(closing, #{}),
             Plans = #{Connection => maps:get(Connection, Previous, {Now, ?FIRST_PAUSE})
                       || Connection <- lists:append([Untracked | Tracked])},
-            lists:foreach(fun(Connection) -> request_close(Broker, Connection) end,
-                          [Connection || Connection := {At, _} <- Plans, At =< Now]),
+            {Stomp, Others} =
+                lists:partition(fun is_stomp/1, [Connection || Connection := {At, _} <- Plans, At =< Now]),
+            lists:foreach(fun(Connection) -> request_close(Broker, Connection) end, Others),
+            close_stomp(Broker, Stomp),
             warren_agent_cache:put(closing,
                                    #{Connection => reschedule(Plan, Now) || Connection := Plan <- Plans});
         %% Too many to be listed in time.
@@ -36,6 +38,22 @@ close_connections(Broker, Users, Untracked, Now) ->
                                                            close_all_user_connections, [User, ?CLOSE_REASON])
                           end, Users)
     end.
+
+-spec is_stomp(pid() | tuple()) -> boolean().
+is_stomp(Connection) -> is_tuple(Connection) andalso lists:keymember('STOMP', 1, tuple_to_list(Connection)).
+
+%% warren's plugin, if the broker has it, spares the clients an ERROR frame.
+-spec close_stomp(warren_agent_broker:broker(), [tuple()]) -> ok.
+close_stomp(_, []) -> ok;
+close_stomp(Broker, Connections) ->
+    Close = case warren_agent_broker:call(Broker, code, ensure_loaded, [warren_replication_stomp]) of
+                {ok, {module, Plugin}} ->
+                    fun(One) ->
+                            warren_agent_broker:cast(Broker, Plugin, close_connection, [One, ?CLOSE_REASON])
+                    end;
+                _ -> fun(One) -> request_close(Broker, One) end
+            end,
+    lists:foreach(Close, Connections).
 
 %% A tracked connection is a record of RabbitMQ's, any other one a process. Those of other protocols than AMQP
 %% end by a message (`rabbit_connection_tracking:close_connection/2`).

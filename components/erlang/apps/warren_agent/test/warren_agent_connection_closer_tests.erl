@@ -10,6 +10,8 @@ told(Open, Untracked, Now) ->
                #{{rabbit_connection_tracking, list_of_user} =>
                      fun([User]) when is_map(Open) -> maps:get(User, Open) end,
                  {rabbit_connection_tracking, close_connections} => fun([[One], _, 0]) -> Tell(One) end,
+                 {code, ensure_loaded} => fun([Module]) -> {get(loading), Module} end,
+                 {warren_replication_stomp, close_connection} => fun([One, _]) -> Tell({quietly, One}) end,
                  {erlang, send} => fun([One, {shutdown, _}]) -> Tell({ended, One}) end,
                  {rabbit_networking, close_connection} => fun([One, _]) -> Tell(One) end,
                  {rabbit_networking, close_all_user_connections} => fun([User, _]) -> Tell(User) end}),
@@ -36,6 +38,14 @@ untracked_connection_is_closed_by_its_pid_test() ->
     warren_agent_fake:reset(),
     ?assertEqual([[self()], []], [told(#{}, [self()], Now) || Now <- [0, 999]]),
     ?assertEqual([{ended, self()}], told(#{}, [{other, self()}], 0)).
+
+stomp_connection_is_closed_with_and_without_the_plugin_test() ->
+    warren_agent_fake:reset(),
+    Stomp = {tracked_connection, self(), {'STOMP', "1.2"}},
+    put(loading, module),
+    ?assertEqual([{quietly, Stomp}], told(#{<<"a">> => [Stomp]}, [], 0)),
+    put(loading, error),
+    ?assertEqual([Stomp], told(#{<<"a">> => [Stomp]}, [], 1000)).
 
 failed_listing_falls_back_to_closing_by_user_test() ->
     ?assertEqual([<<"a">>, <<"b">>], told(none, [], 0)).

@@ -28,9 +28,9 @@ list_records() ->
      {osiris_log, write, #{segment_size => 3}},
      %% warren_replication_dead_end
      {amqqueue, queue_target, [name, target]},
-     %% warren_replication_alarms and warren_watchdog_access
+     %% warren_replication_alarms, warren_replication_stomp and warren_watchdog_access
      {rabbit_connection_tracking, tracked_connection,
-      #{id => 2, pid => 6, type => 8, username => 11}},
+      #{id => 2, pid => 6, protocol => 7, type => 8, username => 11}},
      %% Messages are stored and sent in this form.
      {mc, mc, [protocol, data, annotations]},
      %% Those of RabbitMQ's headers for plugins, which any module may match.

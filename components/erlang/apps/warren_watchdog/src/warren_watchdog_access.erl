@@ -49,10 +49,15 @@ admit(Open, Until, Exempt) ->
     ok.
 
 -spec intercept(Message, #{username := binary(), _ => _}, incoming | outgoing, map()) -> Message.
-intercept(Message, #{username := User}, incoming, _) ->
-    _ = is_refused(User) andalso rabbit_misc:protocol_error(connection_forced, ?REASON, []),
+intercept(Message, #{username := User} = Client, incoming, _) ->
+    _ = is_refused(User) andalso refuse_publisher(Client),
     Message;
 intercept(Message, _, outgoing, _) -> Message.
+
+-spec refuse_publisher(map()) -> no_return().
+refuse_publisher(#{connection_name := Name}) ->
+    warren_replication_stomp:stop_reader(rabbit_connection_tracking:lookup(Name, [node()]), ?REASON),
+    rabbit_misc:protocol_error(connection_forced, ?REASON, []).
 
 %% Says whether the broker is closed to a user now.
 -spec is_refused(term()) -> boolean().
@@ -81,7 +86,7 @@ list_connections() -> try rabbit_connection_tracking:list_on_node(node()) catch 
 
 -spec close_connection(tuple(), boolean()) -> pid().
 close_connection(Connection, false) ->
-    _ = spawn(fun() -> rabbit_connection_tracking:close_connections([Connection], ?REASON, 0) end),
+    _ = spawn(warren_replication_stomp, close_connection, [Connection, ?REASON]),
     element(?PID, Connection);
 close_connection(Connection, true) ->
     true = exit(element(?PID, Connection), kill),
