@@ -39,8 +39,8 @@ OUTAGE_SECONDS = 12
 """Each client tries to connect at least twice in this time."""
 
 
-@pytest.fixture(scope="module")
-def installed() -> Path:
+@pytest.fixture(scope="module", name="installed")
+def install_clients() -> Path:
     """A directory with the programs and their libraries from the registries, kept for the next run."""
     if missing := [tool for tool in ("npm", "mvn", "javac", "go") if shutil.which(tool) is None]:
         pytest.skip(f"skipped: the clients need {', '.join(missing)} on PATH")

@@ -60,11 +60,11 @@ def test_the_wait_for_a_providers_function_is_noticed():
 def test_function_of_the_sdk_is_noticed_under_another_name_and_missed_if_gone(
     name, probe, monkeypatch
 ):
-    def renamed():
+    def call_probe():
         return probe()
 
-    monkeypatch.setattr(pulumi.runtime, name, renamed)
-    assert renamed()
+    monkeypatch.setattr(pulumi.runtime, name, call_probe)
+    assert call_probe()
     monkeypatch.delattr(pulumi.runtime, name)
     with pytest.raises(sdk.UnsupportedSdkError, match=name):
         probe()
