@@ -73,7 +73,9 @@ def hold_public_outputs(context: Context, dr: Dr, wanted: _Outputs) -> _Outputs:
     if deployed is None:
         return wanted
     regions: dict[str, Any] = {
-        name: _hold_region(region, wanted.regions[name]) if name in wanted.regions else region
+        name: _hold_region(replace(region, role=dr.role(name)), wanted.regions[name])
+        if name in wanted.regions
+        else region
         for name, region in deployed.regions.items()
     }
     links = wanted.links
@@ -112,7 +114,7 @@ def read_held_logins(context: Context, dr: Dr) -> dict[str, Mapping[str, str]]:
 
 def _hold_region(deployed: RegionOutputs[str], wanted: object) -> pulumi.Output[Mapping[str, Any]]:
     """Returns a region's outputs, serialized. Those of a `Failover`'s other member are one Output."""
-    own = ("role", "context", "kubeconfig", "replicas")
+    own = ("context", "kubeconfig", "replicas")
     held = serialize_outputs(deployed)
     known = replace_unknown(serialize_outputs(wanted), held)
     return known.apply(lambda values: held | {key: values.get(key) for key in own})

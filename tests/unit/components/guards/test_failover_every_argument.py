@@ -39,7 +39,6 @@ DIFFERENT = {
     "ShovelLink.delete_after": "(Secret|Job) link-west",  # only whether the Job awaits the link
     r"aws\.Cluster\.admins": r"Access\w+ east-admin-.*",  # an alias renames the default administrator
     "RabbitMQCluster.pods": "Job east-(promotion|topology)",  # the labels of the failover's own pods
-    "RabbitMQCluster.kubernetes": "Secret east-estate",  # how commands reach the cluster
     # The kubeconfig: providers are not held.
     r"azure\.Cluster\.(login|tenant)|aws\.Cluster\.region": r"Outputs \S+Cluster east",
 }
