@@ -19,7 +19,7 @@ OWNERS = {
     r"osiris\w*": {"osiris", "writer"},
     r"khepri\w*|rabbit_khepri|rabbit_db_\w+": {"metadata", "dead_end"},
     r"rabbit_quorum_queue": {"confirms"},
-    r"rabbit_reader|rabbit_direct|rabbit_connection_tracking": {"alarms", "parking"},
+    r"rabbit_reader|rabbit_direct|rabbit_connection_tracking": {"alarms", "parking", "stomp"},
     # A module in a variable is in no list of imports, so warren_replication_layouts has to name it.
     r"[A-Z]\w*": {"fifo", "dead_end", "primary_links"},
 }
