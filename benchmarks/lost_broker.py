@@ -19,6 +19,7 @@ from benchmarks import plain_cluster
 from benchmarks.automatic import make_stack, require_elections
 from benchmarks.client import QueueReader
 from benchmarks.cpu_usage import keeping_processors_busy
+from benchmarks.intervals import format_ratio
 from benchmarks.leaders import take_leadership
 from benchmarks.leases import CLOSED, list_log_lines
 from benchmarks.testbed import BROKER_MEMORY, REGIONS, Testbed, describe_machine, empty_testbed
@@ -95,8 +96,14 @@ def wait_until_healthy(bed: Testbed) -> None:
         sys.exit(f"the stack did not become healthy: {bed.status()}")
 
 
-def measure_loss(bed: Testbed, ours: Brokers, plain: Brokers, number: int, *, leads: bool) -> None:
-    """Cuts one broker of each cluster off at the same time, and prints what follows."""
+def measure_loss(
+    bed: Testbed, ours: Brokers, plain: Brokers, number: int, *, leads: bool
+) -> tuple[float, float]:
+    """Cuts one broker of each cluster off at the same time, and prints what follows.
+
+    Returns:
+        The seconds for which the synchronous queue paused, and those of the ordinary queue.
+    """
     for side in (ours, plain):
         leader = side.pod_name(number if leads else number + 1)
         for queue in (QUEUE, PAYMENTS) if side is ours else (QUEUE,):
@@ -124,6 +131,7 @@ def measure_loss(bed: Testbed, ours: Brokers, plain: Brokers, number: int, *, le
         f"synchronous {synchronous_seconds:.1f} s, plain {plain_seconds:.1f} s; lag low from {lag:.1f} s; "
         f"{len(list_log_lines(ours.cluster, ours.namespace, others, CLOSED) - before)} closings"
     )
+    return synchronous_seconds, ours_seconds
 
 
 def count_false_losses(bed: Testbed, minutes: int) -> None:
@@ -185,8 +193,14 @@ def main() -> None:
         ours, plain = deploy_clusters(bed)
         wait_until_healthy(bed)
         require_elections(bed)
+        of_leaders: list[tuple[float, float]] = []
         for loss in range(arguments.losses):
-            measure_loss(bed, ours, plain, loss % len(BROKERS), leads=loss % 4 != 3)
+            leads = loss % 4 != 3
+            pauses = measure_loss(bed, ours, plain, loss % len(BROKERS), leads=leads)
+            if leads:
+                of_leaders.append(pauses)
+        if of_leaders and all(math.isfinite(one) for pair in of_leaders for one in pair):
+            print(f"a lost leader, synchronous to ordinary: {format_ratio(of_leaders, 's')}")
         if arguments.minutes:
             count_false_losses(bed, arguments.minutes)
         print(f"{len(json.loads(bed.run_warren('history', '--json'))['promotions'])} promotions")

@@ -50,6 +50,12 @@ def to_erlang(value: Any) -> str:
     return f'json:decode(binary:decode_hex(<<"{json.dumps(value).encode().hex()}">>))'
 
 
+def _list_descendants(pid: int) -> list[int]:
+    threads = Path(f"/proc/{pid}/task").iterdir()
+    children = [int(one) for thread in threads for one in (thread / "children").read_text().split()]
+    return [one for child in children for one in (child, *_list_descendants(child))]
+
+
 class Broker:
     """`release` is the commit whose plugin it runs from its next start on; None for the working tree's."""
 
@@ -135,6 +141,19 @@ class Broker:
             children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
             os.kill(int(children[0]) if children else pid, signal.SIGKILL)
             self._process.wait()
+
+    @contextlib.contextmanager
+    def freeze(self):
+        """Stops its processes for a while, so that its connections stay open and carry nothing."""
+        assert self._process is not None
+        processes = _list_descendants(self._process.pid)
+        try:
+            for pid in processes:
+                os.kill(pid, signal.SIGSTOP)
+            yield
+        finally:
+            for pid in processes:
+                os.kill(pid, signal.SIGCONT)
 
     def run_commands(self, script: str, stdin="") -> str:
         """Runs a shell script in which `rabbitmqctl` reaches this broker, and returns its output."""

@@ -21,6 +21,8 @@
 %% Milliseconds for one queue, and for all of a broker.
 -define(TIMEOUT, 2000).
 -define(BROKER_TIMEOUT, 20_000).
+%% Milliseconds between two looks at the leaders, while a broker does not answer.
+-define(LOOK_EVERY, 250).
 %% The most messages and bytes of a batch. A larger message is a batch of its own.
 -define(BATCH, 512).
 -define(BATCH_BYTES, 240_000).
@@ -55,13 +57,35 @@ call_brokers(Function, Items, Arguments, Failed) ->
     %% Connecting to a lost broker would take seconds, each time.
     Requests = [{Some, erpc:send_request(Node, ?MODULE, Function, [Some | Arguments])}
                 || Node := Some <- maps:with(nodes([this, visible]), ByNode)],
-    Until = {abs, erlang:monotonic_time(millisecond) + ?BROKER_TIMEOUT},
-    Results = [try lists:zip(Some, erpc:receive_response(Request, Until))
+    Until = warren_replication_clock:now_ms() + ?BROKER_TIMEOUT,
+    Results = [try lists:zip(Some, await_broker(Request, [Queue || {Queue, _} <- Some], Until))
                catch _:Reason:Stack -> warren_replication_faults:fall_back([], Reason, Stack)
                end || {Some, Request} <- Requests],
     maps:merge(#{Id => Failed || {#{id := Id}, _} <- Items},
                #{Id => Result || {{#{id := Id} = Queue, _}, Result} <- lists:append(Results),
                                  warren_replication_queues:is_current(Queue)}).
+
+%% Raft replaces a silent leader seconds before the cluster gives its broker up. A session's first pass looks
+%% at all queues, and no synchronous queue confirms until that pass has ended.
+-spec await_broker(erpc:request_id(), [queue()], Until :: integer()) -> [term()].
+await_broker(Request, Queues, Until) ->
+    case erpc:wait_response(Request, ?LOOK_EVERY) of
+        {response, Results} -> Results;
+        no_response ->
+            HasMoved = lists:any(fun has_moved/1, Queues),
+            case HasMoved orelse warren_replication_clock:now_ms() >= Until of
+                true ->
+                    try erpc:receive_response(Request, 0)
+                    catch error:{erpc, timeout} when HasMoved -> exit(leader_moved)
+                    end;
+                false -> await_broker(Request, Queues, Until)
+            end
+    end.
+
+%% Another broker is asked as a queue's leader, and this one also as a follower.
+-spec has_moved(queue()) -> boolean().
+has_moved(#{member := {_, Node} = Asked} = Queue) ->
+    Node =/= node() andalso warren_replication_queues:find_leader(Queue) =/= Asked.
 
 %% Stamps are checked one after another, since each takes a message into memory.
 -spec observe_here([{queue(), map()}]) -> [answer()].

@@ -1,0 +1,56 @@
+"""One of the primary's brokers goes silent, and the other brokers have not given it up yet."""
+
+from tests.brokers.regions import run_regions
+from tests.brokers.synchronous import is_confirmed
+from tests.brokers.waiting import wait_until
+
+_LEAD = """
+{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)),
+Members = [{Cluster, node()} || Cluster <- [element(1, amqqueue:get_pid(Queue))
+                                            | lists:map(fun binary_to_atom/1, Others)]],
+[ra:transfer_leadership(Member, Member) || Member <- Members],
+lists:all(fun(Member) -> element(3, ra:members(Member)) =:= Member end, Members)
+"""
+_IS_ASKING = """
+{current_stacktrace, Calls} =
+    process_info(warren_replication_status:read_field({sender, <<"west">>}, process), current_stacktrace),
+lists:keymember(warren_replication_logs, 1, Calls) andalso lists:keymember(erpc, 1, Calls)
+"""
+_ELECT = """
+{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)),
+Member = {element(1, amqqueue:get_pid(Queue)), node()},
+maps:get(state, ra:key_metrics(Member)) =:= leader orelse ra:trigger_election(Member) =/= ok
+"""
+
+
+def _keep_silent_brokers(region):
+    """The test holds the election itself, so that the election comes after the plugin's question."""
+    for broker in region.brokers:
+        broker.settings |= {
+            "net_ticktime": "3600",
+            "raft.adaptive_failure_detector.poll_interval": "3600000",
+        }
+
+
+def test_a_confirm_does_not_wait_for_a_silent_broker_that_led_another_queue(tmp_path):
+    """The standby reconnects, as it does if its connection led to that broker."""
+    with run_regions(tmp_path, prepare=_keep_silent_brokers, east=3, west=1) as pair:
+        east, west = pair.primary, pair.standby
+        first, _, silent = east.brokers
+        east.wait_for_voters()
+        pair.synchronize()
+        east.declare("sync.payments", "orders")
+        stores = ["rabbitmq_metadata", "warren_replicas"]
+        wait_until(lambda: first.evaluate(_LEAD, Name="sync.payments", Others=stores))
+        wait_until(lambda: silent.evaluate(_LEAD, Name="orders", Others=[]))
+        east.publish("orders", [b"order"])
+        west.catch_up(east)
+        pair.cut(west)
+        with silent.freeze():
+            pair.heal()
+            wait_until(lambda: first.evaluate(_IS_ASKING))
+            wait_until(lambda: first.evaluate(_ELECT, Name="orders"))
+            assert is_confirmed(east, "sync.payments")
+            assert "{erpc,timeout}" not in first.read_log()
+            west.catch_up(east)
+            assert west.replica(east)["messages"] == 2
