@@ -19,26 +19,36 @@ COLORS = ("red", "blue", None)
 
 @dataclass
 class Reader:
-    """A reader with a name asks the broker for its offset after each promotion. Others remember theirs."""
+    """A reader with a name asks the broker for its offset after each promotion. Others remember theirs.
+
+    `unstored` is what it has read past the offset that both regions know, and `rewound` what was so at a
+    promotion.
+    """
 
     stream: Stream
     name: str = ""
     color: str | None = None
     offset: int | None = None
     received: Counter[bytes] = field(default_factory=Counter[bytes])
+    unstored: set[bytes] = field(default_factory=set[bytes])
+    rewound: set[bytes] = field(default_factory=set[bytes])
 
     def read_messages(self, region: Cluster, most: int | None = None) -> None:
         for offset, body in self.stream.read(region, self.offset, self.color)[:most]:
             self.offset = offset
             self.received[body] += 1
+            self.unstored.add(body)
 
-    def store_offset(self, region: Cluster) -> None:
+    def store_offset(self, region: Cluster, *, is_replicated: bool) -> None:
         if self.name and self.offset is not None:
             with StreamClient(region) as client:
                 client.store_offset(self.stream.name, self.name, self.offset)
+            if is_replicated:
+                self.unstored.clear()
 
     def reconnect(self, region: Cluster) -> None:
         if self.name:
+            self.rewound |= self.unstored
             with StreamClient(region) as client:
                 self.offset = client.query_offset(self.stream.name, self.name)
 
@@ -76,6 +86,8 @@ class StreamHistory:
             for name, color in (("billing", None), ("audit", "red"), ("", None), ("", "blue"))
         ]
         self.promotions: list[str] = []
+        self.is_cut = False
+        self.lag: set[bytes] = set()
 
     def run(self) -> None:
         self._declare_streams()
@@ -90,6 +102,11 @@ class StreamHistory:
         wanted = (reader.color or "").encode()
         expected = reader.stream.read_bodies(self.plain)
         return [one for one in expected if one.startswith(wanted) and one not in reader.received]
+
+    def list_needless_repeats(self, reader: Reader) -> list[bytes]:
+        """Returns what a reader got again although both regions had the message and an offset past it."""
+        excused = reader.rewound | self.lag
+        return [one for one, times in reader.received.items() if times > 1 and one not in excused]
 
     def _declare_streams(self) -> None:
         size = self.dice.pick_one(3000, 30_000, 10**8)
@@ -109,7 +126,10 @@ class StreamHistory:
 
     def _draw_bodies(self, color: str | None) -> list[bytes]:
         word, count = self.dice.draw_word(), self.dice.pick_one(1, 10, 100)
-        return [f"{color}-{word}-{number}".encode() for number in range(count)]
+        bodies = [f"{color}-{word}-{number}".encode() for number in range(count)]
+        if self.is_cut:
+            self.lag.update(bodies)
+        return bodies
 
     def _publish_named(self) -> None:
         producer = self.dice.choice(self.producers)
@@ -129,7 +149,7 @@ class StreamHistory:
         for reader in self.dice.sample(self.readers, 4):
             reader.read_messages(self.pair.primary, self.dice.pick_one(5, 50, None))
             if self.dice.is_hit(0.7):
-                reader.store_offset(self.pair.primary)
+                reader.store_offset(self.pair.primary, is_replicated=not self.is_cut)
 
     def _switch_over(self) -> None:
         self.pair.switch_over()
@@ -142,12 +162,14 @@ class StreamHistory:
         bindings = ("exchanges", "/", self.name, "bindings", "source")
         wait_until(lambda: len(pair.standby.get(*bindings) or ()) == len(self.streams))
         pair.cut(pair.primary)
+        self.is_cut = True
         for _ in range(self.dice.pick_one(1, 1, 1, 2)):
             self._do_work(self.dice.randint(0, 5))
             pair.fail_over()
             self._reconnect_clients("failover")
         self._do_work(self.dice.randint(0, 5))
         pair.heal()
+        self.is_cut = False
         # A late message goes to the primary and back, and after two failovers once more.
         for _ in range(2):
             pair.primary.wait_for_streams(pair.standby)

@@ -15,8 +15,14 @@ def test_no_reader_of_a_stream_skips_a_message(plain, pair, seed):
     history = StreamHistory(seed, plain, pair)
     history.run()
     most = max(history.readers, key=lambda reader: reader.count_repeats())
-    print(f"{history.promotions}: {most.count_repeats()} repeated of {len(most.received)}")
+    late = history.lag & set(most.received)
+    print(
+        f"{history.promotions}: {most.count_repeats()} repeats of {len(most.received)} messages, of which "
+        f"{len(late)} were in a lag and {len(most.rewound)} read past a stored offset; "
+        f"one came {max(most.received.values(), default=0)} times"
+    )
     assert [history.list_skipped(reader) for reader in history.readers] == [[]] * 8
+    assert [history.list_needless_repeats(reader) for reader in history.readers] == [[]] * 8
     if "failover" not in history.promotions:
         for stream in history.streams:
             assert stream.read_bodies(pair.primary) == stream.read_bodies(plain)
