@@ -12,7 +12,9 @@ from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.permissions import NOTHING
+from warren.components.settings.rabbitmq.plugins import MQTT
 from warren.components.settings.validation.model import Finding, prefix_findings
+from warren.components.shared.argument_names import name_key
 
 
 def is_fenced_by_default(
@@ -65,6 +67,19 @@ def validate_fence(settings: Settings) -> Iterator[Finding]:
                 "has to be true for a user that may publish, or it could write to a closed region; "
                 "write true, or create another user for readers",
             )
+
+
+def list_fence_warnings(settings: Settings) -> Iterator[str]:
+    """Warns if a closed region refuses MQTT clients, as it does without the plugin of the replication."""
+    dr = settings.dr
+    if not dr.fence or dr.replicates_queues:
+        return
+    if any(MQTT in enabled_protocols(settings.regions[name].broker) for name in dr.candidates):
+        yield (
+            f"{name_key('dr.replicate')}: without replicated queues, a closed region refuses MQTT clients, "
+            "and some never reconnect after a promotion. Write dr.replicate: queues, or let the clients try "
+            "again after a refusal (MQTT.js: reconnectOnConnackError)"
+        )
 
 
 def _find_unsupported_regions(

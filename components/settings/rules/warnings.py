@@ -17,6 +17,7 @@ from warren.components.settings.rules.converted_queues import list_quorum_defaul
 from warren.components.settings.rules.copies_hooks import import_copies_settings
 from warren.components.settings.rules.dns_names import list_name_server_warnings
 from warren.components.settings.rules.external_warnings import list_external_warnings
+from warren.components.settings.rules.fence import list_fence_warnings
 from warren.components.settings.rules.link_losses import (
     list_link_loss_warnings,
     list_local_shovel_warnings,
@@ -50,6 +51,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_protection_warnings(settings.dr, settings.links, settings.topology),
         *dict.fromkeys(list_failover_warnings(settings)),
         *list_automatic_failover_warnings(settings),
+        *list_fence_warnings(settings),
         *list_synchronous_warnings(settings),
         *list_standby_warnings(settings),
         *dict.fromkeys(list_link_loss_warnings(settings)),

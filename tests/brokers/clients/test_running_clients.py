@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.brokers.broker import HOST
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.regions import run_regions
@@ -37,6 +38,12 @@ OF_STREAMS = ("java-stream", "go-stream")
 OF_TOPICS = ("mqtt-js", "paho")
 OUTAGE_SECONDS = 12
 """Each client tries to connect at least twice in this time."""
+RETRYING_MQTT_JS = """
+require("mqtt")
+  .connect(process.argv[1], { reconnectOnConnackError: true })
+  .on("error", (error) => console.log(error.message))
+  .on("connect", () => console.log("connected"));
+"""
 
 
 @pytest.fixture(scope="module", name="installed")
@@ -174,3 +181,20 @@ def test_clients_go_on_after_a_switchover_and_a_failover(
             time.sleep(OUTAGE_SECONDS)
             regions.fail_over()
             readers.assert_all_get(east, "after the failover")
+
+
+def test_mqtt_js_outlasts_a_fence_without_the_plugin_by_the_option_that_the_warning_names(
+    plain, installed, tmp_path
+):
+    plain.put("users", "device", password="device", tags="")
+    plain.put("permissions", "/", "device", configure=".*", write=".*", read=".*")
+    plain.put("user-limits", "device", "max-connections", value=0)
+    uri, output = f"mqtt://device:device@{HOST}:{plain.broker.ports['mqtt']}", tmp_path / "output"
+    command = ["node", "--eval", RETRYING_MQTT_JS, uri]
+    with output.open("w") as file, subprocess.Popen(command, cwd=installed, stdout=file) as client:
+        try:
+            wait_until(lambda: "Not authorized" in output.read_text(), output.read_text)
+            plain.put("user-limits", "device", "max-connections", value=-1)
+            wait_until(lambda: "connected" in output.read_text().split(), output.read_text)
+        finally:
+            client.kill()

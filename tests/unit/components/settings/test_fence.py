@@ -15,6 +15,7 @@ from warren.components.settings.models.fence import (
     fenced_users,
     list_application_only_exchanges,
 )
+from warren.components.settings.rules.warnings import list_warnings
 
 
 def fenced(**dr: Any) -> dict[str, Any]:
@@ -37,6 +38,23 @@ def test_on_by_default_where_a_standby_is_to_take_over() -> None:
     settings = parse(fenced(fence=False))
     assert settings.dr.fence is False
     assert build_fence(settings.dr, settings.links) is None
+
+
+@pytest.mark.parametrize(
+    ("dr", "plugins", "warnings"),
+    [
+        ({"replicate": "exchanges"}, ["rabbitmq_mqtt"], 1),
+        ({"replicate": "exchanges"}, ["rabbitmq_web_mqtt"], 1),
+        ({"replicate": "exchanges"}, [], 0),
+        ({"replicate": "exchanges", "fence": False}, ["rabbitmq_mqtt"], 0),
+        ({"replicate": "queues"}, ["rabbitmq_mqtt"], 0),
+    ],
+)
+def test_a_fence_that_refuses_mqtt_clients_is_warned_of(dr, plugins, warnings) -> None:
+    values = fenced(**dr)
+    values["broker"]["plugins"] = plugins
+    found = [text for text in list_warnings(parse(values)) if "reconnectOnConnackError" in text]
+    assert [text.partition(":")[0] for text in found] == ["dr.replicate"] * warnings
 
 
 def without_shape(values: dict[str, Any]) -> None:
