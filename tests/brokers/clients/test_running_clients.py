@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.brokers.broker import HOST
+from tests.brokers.broker import HOST, find_free_port
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.regions import run_regions
@@ -32,7 +32,7 @@ PROGRAMS = (
 )
 OF_QUEUES = (
     "java", "spring", "java-amqp10", "amqp-connection-manager", "rabbitmq-client", "stompit", "celery",
-    "kombu", "aio-pika", "go",
+    "kombu", "aio-pika", "go", "stompjs",
 )  # fmt: skip
 OF_STREAMS = ("java-stream", "go-stream")
 OF_TOPICS = ("mqtt-js", "paho")
@@ -78,11 +78,18 @@ class Address:
         self.cluster: Cluster
         self.links = {
             protocol: Link(lambda protocol=protocol: self.cluster.broker.ports[protocol])
-            for protocol in ("amqp", "mqtt", "stomp", "stream")
+            for protocol in ("amqp", "mqtt", "stomp", "web_stomp", "stream")
         }
 
-    def advertise(self, cluster: Cluster) -> None:
-        cluster.broker.settings["stream.advertised_port"] = str(self.links["stream"].port)
+    def configure_listeners(self, cluster: Cluster) -> None:
+        broker = cluster.broker
+        broker.plugins.append("rabbitmq_web_stomp")
+        broker.ports["web_stomp"] = find_free_port()
+        broker.settings |= {
+            "stream.advertised_port": str(self.links["stream"].port),
+            "web_stomp.tcp.ip": HOST,
+            "web_stomp.tcp.port": str(broker.ports["web_stomp"]),
+        }
 
     def close(self) -> None:
         for link in self.links.values():
@@ -142,7 +149,7 @@ def address():
 def test_clients_go_on_after_plain_rabbitmq_was_stopped(tmp_path, installed, address):
     readers = Readers(address, tmp_path / "output")
     with contextlib.closing(Cluster("plain", tmp_path, plain=True)) as plain:
-        address.advertise(plain)
+        address.configure_listeners(plain)
         plain.start()
         plain.wait_until_started()
         with readers.run(plain, installed):
@@ -158,7 +165,7 @@ def test_clients_go_on_after_a_switchover_and_a_failover(
 ):
     def prepare(region) -> None:
         region.broker.has_watchdog = has_watchdog
-        address.advertise(region)
+        address.configure_listeners(region)
 
     readers = Readers(address, tmp_path / "output")
     with run_regions(tmp_path, prepare=prepare, east=1, west=1) as regions:

@@ -3,8 +3,10 @@ const { connect } = require("amqp-connection-manager");
 const mqtt = require("mqtt");
 const { Connection } = require("rabbitmq-client");
 const stompit = require("stompit");
+const stompjs = require("@stomp/stompjs");
+const WebSocket = require("ws");
 
-const { AMQP, MQTT, STOMP } = process.env;
+const { AMQP, MQTT, STOMP, WEB_STOMP } = process.env;
 const uri = `amqp://app:app@127.0.0.1:${AMQP}`;
 const print = (client, body) => console.log(`${client} ${body}`);
 const logError = (client) => (error) => console.error(client, error.message);
@@ -36,3 +38,11 @@ channel.subscribe({ destination: "/amq/queue/stompit" }, (error, message) => {
   if (error) return logError("stompit")(error);
   message.readString("utf-8", (_, body) => print("stompit", body));
 });
+
+const web = new stompjs.Client({
+  webSocketFactory: () => new WebSocket(`ws://127.0.0.1:${WEB_STOMP}/ws`, ["v12.stomp"]),
+  connectHeaders,
+  onConnect: () => web.subscribe("/amq/queue/stompjs", ({ body }) => print("stompjs", body)),
+  onStompError: ({ headers }) => logError("stompjs")(headers),
+});
+web.activate();
