@@ -108,3 +108,4 @@ def test_applications_go_on_after_a_switchover_and_a_failover(stack, tmp_path):
     poll_until(lambda: log.resume(east) == bodies[1000:] + new + tail)
     stack.wait_until_replicated("west", "east")
     assert "the place of readers" not in str(stack.status_now())
+    stack.switch_over("west", "failback")
