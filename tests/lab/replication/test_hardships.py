@@ -17,6 +17,11 @@ from warren.clients.objects import ObjectRef
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
+_SAVE_NAMES = """
+lists:usort([erpc:call(Node, dets, sync, [Table])
+             || Node <- rabbit_nodes:list_running(), Table <- erpc:call(Node, dets, all, [])]).
+"""
+
 
 def publish_all(stack, region, key, bodies, exchange=""):
     with stack.channel(region) as confirming:
@@ -104,6 +109,8 @@ def test_failback_with_500_queues_repeats_nothing(stack):
 
 
 def copy_disks(stack, source, target) -> None:
+    # Ra saves a new queue's name only after half a second. Without the name, the queue restarts empty.
+    assert stack.ctl("east", "eval", _SAVE_NAMES).strip() == "[ok]"
     stack.lab.kill("east")
     shutil.rmtree(target, ignore_errors=True)
     subprocess.run(["cp", "-a", source, target], check=True)
