@@ -10,5 +10,6 @@ COMMITS = {
     "0.7.0": "064967aa",
     "0.8.0": "8d7e81a3",
     "0.9.0": "e981d171",
+    "0.10.0": "f20b16d7",
 }
 """Every release has a commit here, and a folder in `kept/`."""

@@ -1,4 +1,4 @@
-"""Keeps what a release leaves, for the tests of those after it: `python -m tests.releases 0.10.0`."""
+"""Keeps what a release leaves, for the tests of those after it: `python -m tests.releases 0.11.0`."""
 
 from __future__ import annotations
 

@@ -1,0 +1,2 @@
+config:
+  orders:image: worker:1

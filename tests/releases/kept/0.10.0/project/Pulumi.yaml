@@ -1,0 +1,7 @@
+name: mq
+description: RabbitMQ across clouds and regions
+runtime:
+  name: python
+  options:
+    toolchain: pip
+    virtualenv: .venv
