@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 import pulumi
 from pulumi_kubernetes import core, meta
 
+from warren.components.shared.engine_protocol import ALL_PROPERTIES
 from warren.components.state.deployed import DeployedState
 from warren.components.state.resources import (
     NAMESPACE,
@@ -53,7 +54,7 @@ def _retain_namespace(key: ResourceKey, marker: PlannedResource) -> None:
         parent=marker.parent,
         provider=marker.provider,
         retain_on_delete=True,
-        ignore_changes=["metadata"],
+        ignore_changes=[ALL_PROPERTIES],
     )
     name = read_property(marker.inputs, "metadata", "namespace")
     labels = read_property(

@@ -9,6 +9,15 @@ from enum import Flag, auto
 
 import pulumi
 
+DECLARED_METADATA = (
+    "metadata.name",
+    "metadata.namespace",
+    "metadata.labels",
+    "metadata.annotations",
+)
+"""The paths that hold a Kubernetes object's metadata. `metadata` itself would include the live object's
+`managedFields`, which the API server refuses."""
+
 
 class Purpose(Flag):
     """Why a failover registers a resource as the program says. Children have their parents' purposes too."""
@@ -41,7 +50,9 @@ def add_purpose(
     """Returns options with a purpose.
 
     Args:
-        held: the paths of a deployed resource's properties that have nothing to do with the roles.
+        held: the paths of a deployed resource's properties that have nothing to do with the roles. A change
+            there causes no update. If another change does, the Kubernetes provider sends these paths as the
+            live object has them (`handleSSAIgnoreFields`); a replacement gets them from the program.
     """
     options = copy.copy(opts or pulumi.ResourceOptions())
     options.transformations = [*(options.transformations or ()), PurposeOption(purpose, held)]

@@ -9,7 +9,7 @@ import pulumi
 from pydantic_core import to_jsonable_python
 
 from warren.components.hold.outputs import read_held_outputs
-from warren.components.hold.purposes import Purpose, add_purpose
+from warren.components.hold.purposes import DECLARED_METADATA, Purpose, add_purpose
 from warren.components.prometheus.scope import RegionScope
 from warren.components.shared.erlang_archive import compute_digest
 
@@ -29,7 +29,7 @@ class HeldRules:
         deployed = read_held_outputs(component).get(_DIGEST, wanted)
         purpose = Purpose.FOLLOWS_ROLES if deployed == wanted else Purpose.NONE
         child = pulumi.ResourceOptions(parent=component)
-        self.options = add_purpose(child, purpose, held=["metadata"])
+        self.options = add_purpose(child, purpose, held=DECLARED_METADATA)
         self.outputs = {_DIGEST: deployed}
 
 

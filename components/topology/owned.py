@@ -24,7 +24,7 @@ from warren.components.hold.documents import (
 )
 from warren.components.hold.held_resources import is_deployed
 from warren.components.hold.job_pods import hold_job_pod
-from warren.components.hold.purposes import Purpose, add_purpose
+from warren.components.hold.purposes import DECLARED_METADATA, Purpose, add_purpose
 from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHandle
@@ -60,7 +60,7 @@ from warren.components.topology.release_name import choose_release_name
 
 _REMOVAL = "warren.dev/removal"
 _DELETED_FIRST = "warren.dev/deleted-first"
-_POD = ("metadata", "spec.template.spec", "spec.template.metadata.labels")
+_POD = (*DECLARED_METADATA, "spec.template.spec", "spec.template.metadata.labels")
 """All of the Job but the digest of its document."""
 _LOG_SECONDS = 24 * 60 * 60
 """How long the Job that has removed an owner stays, for its log."""

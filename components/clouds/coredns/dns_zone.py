@@ -21,7 +21,7 @@ from warren.components.clouds.coredns import zone_file as zone
 from warren.components.clouds.dns.contract import NamingArgs, RegionCluster
 from warren.components.hold.held_changes import get_held_changes
 from warren.components.hold.outage import get_outage
-from warren.components.hold.purposes import Purpose, add_purpose
+from warren.components.hold.purposes import DECLARED_METADATA, Purpose, add_purpose
 from warren.components.settings.models.clouds.coredns import CorednsNaming
 from warren.components.shared.inputs import as_input_list, as_input_map, resolve_mapping
 from warren.components.shared.kubernetes import (
@@ -173,7 +173,7 @@ class CoreDnsZone(pulumi.ComponentResource):
                     key, resolve_mapping(moved), resolve_mapping(files)
                 )
                 files = moved
-                opts = add_purpose(opts, Purpose.FOLLOWS_ROLES, held=["metadata"])
+                opts = add_purpose(opts, Purpose.FOLLOWS_ROLES, held=DECLARED_METADATA)
         return core.v1.ConfigMap(
             key.name,
             metadata=self._build_metadata(region, follower.ZONE_CONFIG_MAP),

@@ -79,7 +79,7 @@ def test_no_component_creates_an_existing_namespace(program):
 def test_pulumi_retains_the_namespace_of_a_stack_that_gets_the_key(programs):
     (before,), (after,) = list_namespaces(deploy(OWN)), list_namespaces(deploy(*programs))
     assert (after.urn, after.provider) == (before.urn, before.provider)
-    assert (after.retain_on_delete, list(after.ignore_changes)) == (True, ["metadata"])
+    assert (after.retain_on_delete, list(after.ignore_changes)) == (True, ["*"])
     assert deploy(*programs).warnings == deploy(OWN).warnings
 
 
