@@ -45,9 +45,15 @@ def renew_files(
     ]
     if not renewed:
         return None
-    files = {name: pulumi.Output.secret(text) for name, text in deployed.items()}
+    files = read_deployed_files(secret)
     # A key of another generation is left out, and the certificate is for the deployed key.
     return {**files, **{name: replace_unknown(wanted[name], files[name]) for name in renewed}}
+
+
+def read_deployed_files(secret: ResourceKey) -> dict[str, pulumi.Output[str]]:
+    """Returns the files that a Secret, or a patch of one, was deployed with."""
+    deployed = read_texts(get_known_state().find_inputs(secret))
+    return {name: pulumi.Output.secret(text) for name, text in deployed.items()}
 
 
 def _is_outdated(file: str | None, certificate: str) -> bool:

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import pulumi
 from pulumi_kubernetes import core, meta
 
-from warren.components.hold.certificates import renew_files
+from warren.components.hold.certificates import read_deployed_files, renew_files
 from warren.components.hold.held_resources import is_needed
 from warren.components.hold.outage import get_outage
 from warren.components.hold.purposes import Purpose, add_purpose
@@ -41,21 +41,22 @@ def add_link_files(
     key = ResourceKey(
         (parent.pulumi_resource_type, "kubernetes:core/v1:SecretPatch"), f"{name}-key"
     )
-    renewed = (
-        renew_files(key, files, certificates or {}) if get_outage().holds_definitions else None
-    )
     opts = cluster.as_reference.build_options(parent).merge(
         pulumi.ResourceOptions(deleted_with=cluster.component)
     )
-    # A renewal may replace the Secret, which then needs each patch again.
-    if renewed or is_needed(cluster.broker.links_secret):
-        opts = add_purpose(opts, Purpose.FOLLOWS_ROLES, held=() if renewed else ["data"])
+    if get_outage().holds_definitions:
+        renewed = renew_files(key, files, certificates or {})
+        # A renewal may replace the Secret, which then needs each patch again. `ignore_changes` can't keep
+        # the files: the provider would take them from the live Secret, and a replacement from the program.
+        if renewed or is_needed(cluster.broker.links_secret):
+            files = renewed or read_deployed_files(key) or files
+            opts = add_purpose(opts, Purpose.FOLLOWS_ROLES)
     return core.v1.SecretPatch(
         key.name,
         metadata=build_patch_metadata(
             owner, f"{cluster.broker.names.name}-links", cluster.context.namespace, uid
         ),
-        data=encode_secret_data(renewed or files),
+        data=encode_secret_data(files),
         opts=opts,
     )
 

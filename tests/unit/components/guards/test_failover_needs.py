@@ -6,6 +6,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from tests.support.certificates import certificate
 from tests.unit.components.guards.failovers import (
     CONSUMER,
     FIRST,
@@ -16,6 +17,7 @@ from tests.unit.components.guards.failovers import (
 )
 from tests.unit.components.guards.updates import deploy
 from warren.components.topology.passwords import hash_password
+from warren.values import reveal_secrets
 
 EXPORT = '\npulumi.export("all", shop.user_credentials)'
 
@@ -154,6 +156,32 @@ def test_certificates_that_end_are_renewed_and_nothing_else_in_their_secrets(day
     assert (
         update.find_inputs("Secret", "west-tls")["stringData"]["tls.crt"] == update.renewed
     ) == is_renewed
+
+
+PARTNER = """
+partner = mq.ExternalBroker("partner", uri="amqps://mq.example.org", user="u", password="p", ca={ca!r})
+mq.ShovelLink("partner", source=partner, target=dr, vhost=shop, mode="move", source_queue="work")
+"""
+
+
+def test_a_renewal_sends_the_other_links_deployed_files_again():
+    """Pulumi ignores nothing in a patch that it replaces together with the Secret."""
+    deployed, edited = (PARTNER.format(ca=certificate(days)) + LINKED for days in (400, 500))
+    update = deploy(write_program(FIRST, deployed)).prepare_next(renewed="a renewed certificate")
+    update.before = {
+        urn: outputs | {"validityEndTime": "2020-01-01T00:00:00Z"}
+        if "LocallySignedCert::" in urn
+        else outputs
+        for urn, outputs in update.before.items()
+    }
+    update.run(write_program(LOST, edited))
+    (patch,) = (
+        one
+        for one in update.registered.values()
+        if one.type.endswith(":SecretPatch") and one.name.startswith("partner-west")
+    )
+    assert not patch.ignore_changes
+    assert reveal_secrets(patch.inputs) == reveal_secrets(update.earlier[patch.urn].inputs)
 
 
 def test_the_warning_of_held_changes_names_the_way_around_the_hold():
