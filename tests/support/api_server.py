@@ -8,6 +8,23 @@ from urllib.parse import parse_qs, urlsplit
 from tests.support.loopback import BurstServer, JsonHandler
 
 
+def list_fields(value):
+    """Returns the `fieldsV1` of an applied object, in which each list counts as one field."""
+    fields = value.items() if isinstance(value, dict) else ()
+    return {f"f:{key}": list_fields(item) for key, item in fields}
+
+
+def has_conflict(fields, live, body):
+    """Returns whether an apply would change one of a manager's fields."""
+    if not fields:
+        return live != body
+    return any(
+        has_conflict(below, live.get(key[2:]), body[key[2:]])
+        for key, below in fields.items()
+        if key[2:] in body
+    )
+
+
 class ApiServer:
     """Objects by path; `requests` has every request that may change something, `looked` the paths of the
     others. Of a kind it lists `listed` objects at most; None: it lets nobody list them. `pods` are those of
@@ -98,14 +115,22 @@ class ApiServer:
         old = self.objects.get(path)
         if "managedFields" in body["metadata"]:
             return 400, {"reason": "BadRequest", "message": "metadata.managedFields must be nil"}
+        if old is not None and "force=true" not in getattr(self.asked, "query", "force=true"):
+            for entry in old["metadata"]["managedFields"]:
+                if entry["manager"] != "warren" and has_conflict(entry["fieldsV1"], old, body):
+                    message = f'Apply failed with 1 conflict: conflict with "{entry["manager"]}"'
+                    return 409, {"reason": "Conflict", "message": message}
         if old is not None and old["applied"] == body:
             return 200, old
         if old is not None and body["kind"] == "Job" and old["applied"].get("spec") != body["spec"]:
             return 422, {"reason": "Invalid", "message": "spec.template: field is immutable"}
+        if old is not None and old.get("immutable") and old["data"] != body["data"]:
+            return 422, {"reason": "Invalid", "message": "data: Forbidden: field is immutable"}
         self._version += 1
         new = copy.deepcopy(body)
         new["metadata"]["resourceVersion"] = str(self._version)
         new["metadata"]["uid"] = old["metadata"]["uid"] if old else f"uid-{self._version}"
+        new["metadata"]["managedFields"] = [{"manager": "warren", "fieldsV1": list_fields(body)}]
         new["applied"] = copy.deepcopy(body)
         new["status"] = self.status(body)
         self.objects[path] = new

@@ -25,7 +25,9 @@ secret = core.v1.Secret("secret", metadata={"name": "secret", "namespace": "spac
 service = core.v1.Service("service", metadata={"name": "service", "namespace": "space"},
                           spec={"type": "LoadBalancer"}, opts=inside)
 if config.get("job"):
-    batch.v1.Job("job", metadata={"name": "job-" + config.require("job"), "namespace": "space"},
+    retried = {"pulumi.com/replaceUnready": "false" if config.get("once") else "true"}
+    batch.v1.Job("job", metadata={"name": "job-" + config.require("job"), "namespace": "space",
+                                  "annotations": retried},
                  spec={"template": {"spec": {"containers": [{"name": config.require("job")}]}}},
                  opts=inside)
 pulumi.export("address", service.status.load_balancer.ingress[0].ip)

@@ -306,14 +306,15 @@ class Cluster:
             raise
 
     def apply(
-        self, ref: ObjectRef, body: dict[str, Any], *, dry_run: bool = False
+        self, ref: ObjectRef, body: dict[str, Any], *, dry_run: bool = False, force: bool = True
     ) -> dict[str, Any]:
         """Applies an object on the server side. An apply that changes nothing keeps its resourceVersion.
 
         Strict: a field that the server does not know is an error, where it would drop it in silence.
-        With `dry_run` the server checks all and keeps nothing.
+        With `dry_run` the server checks all and keeps nothing. Without `force` it answers 409 to a change of
+        another manager's field.
         """
-        query = f"fieldManager={FIELD_MANAGER}&force=true&fieldValidation=Strict"
+        query = f"fieldManager={FIELD_MANAGER}&force={str(force).lower()}&fieldValidation=Strict"
         return self.request(
             "PATCH",
             f"{ref.path()}?{query}{'&dryRun=All' if dry_run else ''}",

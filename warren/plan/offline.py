@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import atexit
 import gc
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from warren.components.settings.models.clouds import registry
 from warren.components.shared.engine_protocol import (
@@ -60,10 +60,7 @@ class PlanHandler:
         )
         if not changes and not renewal.is_renewal_due(registration.type, entry.outputs):
             return RegistrationResult(entry.id, entry.outputs)
-        if (
-            replacement_paths(registration.type, changes, registration.ignore_changes)
-            or is_generated
-        ):
+        if is_generated or find_replacing_changes(registration, changes):
             return RegistrationResult("", _predict_outputs(registration))
         unknown_outputs = {key: UNKNOWN for key in entry.outputs if key not in registration.inputs}
         return RegistrationResult(entry.id, {**unknown_outputs, **_predict_outputs(registration)})
@@ -169,6 +166,15 @@ def has_pending_change(registration: Registration, entry: StateEntry | None) -> 
     return entry is None or bool(entry.intent) or bool(_input_changes(registration, entry))
 
 
+def find_replacing_changes(
+    registration: Registration, changes: Sequence[PropertyChange]
+) -> list[str]:
+    """Returns the paths of the changes for which Pulumi replaces a resource with these options."""
+    return replacement_paths(
+        registration.type, changes, registration.ignore_changes, registration.replace_on_changes
+    )
+
+
 def _input_changes(registration: Registration, entry: StateEntry) -> list[PropertyChange]:
     """Returns the changed inputs, without those in `ignore_changes`."""
     return changes_outside(
@@ -178,7 +184,7 @@ def _input_changes(registration: Registration, entry: StateEntry) -> list[Proper
 
 def _plan_step(registration: Registration, entry: StateEntry | None, lost: LostRegions) -> Step:
     changes = [] if entry is None else _input_changes(registration, entry)
-    reasons = replacement_paths(registration.type, changes)
+    reasons = replacement_paths(registration.type, changes, (), registration.replace_on_changes)
     operation: Operation = "same"
     if is_held(registration, entry):
         changes = []

@@ -289,7 +289,7 @@ def _diff_resource(
         if not changes:
             return None
         reasons = [
-            *replacement_paths(item["type"], changes, ignored),
+            *replacement_paths(item["type"], changes, ignored, after.get("replacing", ())),
             *cloud_replacement_paths(item["type"], [change.path for change in changes]),
         ]
         kind = "replaced" if reasons else "changed"

@@ -153,6 +153,7 @@ def describe_run(result: ProgramRun, salt: str) -> dict[str, Any]:
                     "protect": item.protect,
                     "retain": item.retain_on_delete,
                     "ignored": list(item.ignore_changes),
+                    "replacing": list(item.replace_on_changes),
                     "inputs": _comparable_inputs(item, salt),
                     "uses": dict(item.property_dependencies),
                 }

@@ -54,6 +54,7 @@ class Registration:
     delete_before_replace: bool
     ignore_changes: Sequence[str]
     secret_outputs: Sequence[str]
+    replace_on_changes: Sequence[str] = ()
     timeouts: Mapping[str, str] = field(default_factory=dict)
     property_dependencies: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
@@ -229,6 +230,7 @@ def _parse_registration(urn: str, request: Any) -> Registration:
         delete_before_replace=bool(request.deleteBeforeReplace),
         ignore_changes=list(request.ignoreChanges),
         secret_outputs=list(request.additionalSecretOutputs),
+        replace_on_changes=list(request.replaceOnChanges),
         timeouts={
             key: getattr(request.customTimeouts, key)
             for key in ("create", "update", "delete")

@@ -50,8 +50,6 @@ class LoadBalancerFacts:
         address_sources: those that say where its addresses come from.
         placement: those that move it, while fixed addresses follow it.
         replacing: all others whose change takes another load balancer, or another address.
-        creation_only: those of `addresses` that the cloud reads only for a new load balancer, so that a
-            change replaces the Service.
         is_private: whether it is internal, if a controller with other rules than `internal` serves it.
     """
 
@@ -60,7 +58,6 @@ class LoadBalancerFacts:
     address_sources: Sequence[str] = ()
     placement: Sequence[str] = ()
     replacing: Sequence[str] = ()
-    creation_only: Sequence[str] = ()
     is_private: Callable[[Mapping[str, str]], bool | None] = lambda _: None
 
 

@@ -10,16 +10,15 @@ from dataclasses import replace
 
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef
-from warren.components.shared.engine_protocol import READ_STATE, UNCHANGED
+from warren.components.shared.engine_protocol import ALL_PROPERTIES, READ_STATE, UNCHANGED
 from warren.deploy.engines.embedded import certificates, objects, passwords
 from warren.deploy.engines.embedded.clusters import Clusters, stored_identity
-from warren.deploy.engines.embedded.ignore_changes import select_live_paths
 from warren.deploy.engines.embedded.progress_lines import prefix_with_region
 from warren.deploy.engines.embedded.unchanged import find_unchanged_objects
 from warren.errors import WarrenError
 from warren.plan import offline, renewal
 from warren.plan.comparison.ignore_changes import apply_ignore_changes
-from warren.plan.differences import diff
+from warren.plan.differences import PropertyChange, diff
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
 from warren.plan.model import Plan
 from warren.plan.replacement import paths_hidden_from_plan, replacement_paths
@@ -27,7 +26,7 @@ from warren.plan.sdk.monitor import Registration, RegistrationResult
 from warren.plan.state import StackState, StateEntry
 from warren.project.progress import Progress
 from warren.project.stopping import Stop
-from warren.values import Properties
+from warren.values import Properties, value_at
 
 
 class ApplyHandler:
@@ -182,15 +181,21 @@ class ApplyHandler:
         self, registration: Registration, entry: StateEntry, old: StateEntry | None
     ) -> RegistrationResult:
         cluster = self._clusters.provider_cluster(registration.provider, registration.name)
+        changes: list[PropertyChange] = []
         if old is not None:
-            # As with Pulumi the state keeps what was applied, so that a later update sees a held change.
             ignored = paths_hidden_from_plan(registration.ignore_changes)
-            entry = replace(entry, inputs=apply_ignore_changes(old.inputs, entry.inputs, ignored))
+            held = apply_ignore_changes(old.inputs, entry.inputs, ignored)
+            changes = diff(old.inputs, held)
+            # As with Pulumi, only a replacement gets the program's values of ignored properties.
+            if not offline.find_replacing_changes(registration, changes):
+                entry = replace(entry, inputs=held)
         body = objects.build_body(registration.type, entry.inputs)
         ref = objects.make_reference(body)
         progress = prefix_with_region(registration.provider, self._progress)
-        changes = diff(old.inputs, entry.inputs) if old is not None else []
         leftovers = self._renamed_object_inputs(old, ref)
+        is_replaced = bool(offline.find_replacing_changes(registration, changes)) and not leftovers
+        if old is not None and is_replaced:
+            _refuse_second_object(registration, old, changes, ref)
         if old is None or old.intent or changes:
             # Written before the object is created, so that the next run knows about it if this one is killed.
             intent = "create" if old is None else (old.intent or "update")
@@ -209,13 +214,16 @@ class ApplyHandler:
         what, live = objects.apply_object(
             cluster,
             body,
-            replace=bool(replacement_paths(registration.type, changes, registration.ignore_changes))
-            and not leftovers,
+            replace=is_replaced,
             seconds=objects.parse_timeout(
                 registration.timeouts.get("create" if old is None else "update")
             ),
             progress=progress,
-            ignored=select_live_paths(body["kind"], registration.ignore_changes),
+            ignored=registration.ignore_changes,
+            reruns=_has_annotation(body, "replaceUnready")
+            or ALL_PROPERTIES in registration.replace_on_changes,
+            # Pulumi sends nothing for unchanged inputs, whereas this engine corrects drift.
+            force=not (changes or (old and old.intent)) or self._is_forced(registration, body),
             last_applied=old.outputs if old and not (old.intent or changes or leftovers) else None,
         )
         self._delete_renamed_objects(cluster, old, leftovers)
@@ -240,6 +248,11 @@ class ApplyHandler:
         self.record_operation(operation, entry)
         return RegistrationResult(entry.id, outputs)
 
+    def _is_forced(self, registration: Registration, body: Properties) -> bool:
+        """Returns whether the object or its provider lets an update take over other managers' fields."""
+        provider = self._state.entries[registration.provider].inputs
+        return _has_annotation(body, "patchForce") or provider.get("enablePatchForce") == "true"
+
     @staticmethod
     def _renamed_object_inputs(old: StateEntry | None, ref: ObjectRef) -> list[Properties]:
         """Inputs of objects of this resource under other names than the present one."""
@@ -255,9 +268,30 @@ class ApplyHandler:
         self, cluster: Cluster, old: StateEntry | None, leftovers: Sequence[Properties]
     ) -> None:
         for inputs in leftovers:
-            if old is not None:
+            if old is not None and not old.retain_on_delete:
                 progress = prefix_with_region(old.provider, self._progress)
                 objects.delete_object(cluster, objects.build_body(old.type, inputs), progress)
+
+
+def _has_annotation(body: Properties, name: str) -> bool:
+    return value_at(body, "metadata", "annotations", f"pulumi.com/{name}") == "true"
+
+
+def _refuse_second_object(
+    registration: Registration, old: StateEntry, changes: Sequence[PropertyChange], ref: ObjectRef
+) -> None:
+    """Refuses a replacement under the same name, unless Pulumi would first delete the old object.
+
+    The provider asks for that by itself, but only for the changes of its own list.
+    """
+    deletes_first = registration.delete_before_replace or replacement_paths(
+        registration.type, changes, registration.ignore_changes
+    )
+    if old.retain_on_delete or not deletes_first:
+        raise WarrenError(
+            f"{ref} can't be replaced, because an object of that name already exists.",
+            "Give it another name, or the option delete_before_replace without retain_on_delete.",
+        )
 
 
 def _has_state_changed(old: StateEntry, new: StateEntry) -> bool:

@@ -1,8 +1,8 @@
-"""Pulumi's `ignore_changes` with server-side apply.
+"""What the Kubernetes provider sends for `ignore_changes` when it updates an object in place.
 
-Server-side apply removes a field that is omitted, unless another manager owns it. So an ignored field is
-omitted if another manager owns it, and otherwise sent with its live value (Kubernetes, "Server-Side Apply",
-Transferring ownership). Where the API server adds fields of its own, the last applied value is sent instead.
+Server-side apply removes a field that is omitted, unless another manager owns it. So the provider omits an
+ignored field that only other managers own, and otherwise sends the live value, with all that the API server
+has added to it (pulumi-kubernetes, `handleSSAIgnoreFields` in `provider/pkg/await/await.go`).
 """
 
 from __future__ import annotations
@@ -15,56 +15,31 @@ from warren.clients.kubernetes import FIELD_MANAGER
 from warren.values import value_at
 
 
-def select_live_paths(kind: str, ignored: Sequence[str]) -> list[str]:
-    """Returns the ignored paths whose live values may be sent back.
-
-    The API server refuses its own additions to the metadata, and to a Job's template once the Job is new.
-    """
-    return [
-        path
-        for path in ignored
-        if path != "metadata" and not (kind == "Job" and path.startswith("spec.template"))
-    ]
-
-
-def keep_ignored_fields(
-    body: Mapping[str, Any], live: Mapping[str, Any] | None, ignored: Sequence[str]
+def fill_ignored_fields(
+    body: Mapping[str, Any], live: Mapping[str, Any], ignored: Sequence[str]
 ) -> dict[str, Any]:
-    """Returns the object with the live values of its ignored fields.
+    """Returns the object to apply.
 
     Args:
         body: the object as the program has it.
-        live: the object in the cluster; None if it does not exist, and then nothing is ignored.
+        live: the object in the cluster.
         ignored: paths of fields, such as `spec.replicas`.
     """
     wanted = copy.deepcopy(dict(body))
     for path in ignored:
         keys = path.split(".")
-        live_value = value_at(live, *keys)
-        if live_value is not None:
-            _parent_mapping(wanted, keys)[keys[-1]] = live_value
-    return wanted
-
-
-def drop_foreign_fields(
-    body: Mapping[str, Any], live: Mapping[str, Any] | None, ignored: Sequence[str]
-) -> dict[str, Any]:
-    """Returns the object without the ignored fields that another field manager owns."""
-    wanted = copy.deepcopy(dict(body))
-    for path in ignored:
-        keys = path.split(".")
-        if live is not None and _has_other_manager(live, keys):
+        managers = _list_managers(live, keys)
+        if managers and FIELD_MANAGER not in managers:
             _parent_mapping(wanted, keys).pop(keys[-1], None)
+        elif (value := value_at(live, *keys)) is not None:
+            _parent_mapping(wanted, keys)[keys[-1]] = value
     return wanted
 
 
-def _has_other_manager(live: Mapping[str, Any], keys: Sequence[str]) -> bool:
+def _list_managers(live: Mapping[str, Any], keys: Sequence[str]) -> list[str]:
     entries = cast("list[dict[str, Any]]", live["metadata"].get("managedFields") or [])
     fields = [f"f:{key}" for key in keys]
-    return any(
-        item.get("manager") != FIELD_MANAGER and value_at(item, "fieldsV1", *fields) is not None
-        for item in entries
-    )
+    return [item["manager"] for item in entries if value_at(item, "fieldsV1", *fields) is not None]
 
 
 def _parent_mapping(value: dict[str, Any], keys: Sequence[str]) -> dict[str, Any]:

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 import time
 from collections.abc import Sequence
 from typing import Any
 
-from warren.clients.kubernetes import ApiError, Cluster
+from warren.clients.kubernetes import FIELD_MANAGER, ApiError, Cluster
 from warren.clients.objects import ObjectRef, make_reference
 from warren.components.shared.durations import parse_go_duration
-from warren.deploy.engines.embedded.ignore_changes import drop_foreign_fields, keep_ignored_fields
+from warren.deploy.engines.embedded.ignore_changes import fill_ignored_fields
 from warren.deploy.engines.embedded.unchanged import is_same_generation, is_same_revision
 from warren.deploy.engines.embedded.waiting import DEFAULT_SECONDS, job_failure, wait_until_ready
 from warren.deploy.engines.missing_kinds import INSTALL_OPERATOR, OPERATOR_GROUP
@@ -23,6 +24,9 @@ NEVER_REPLACED_KINDS = ("PersistentVolumeClaim", "PersistentVolume", "Namespace"
 """Kinds that are never replaced: a replacement would delete what is in them."""
 
 DELETE_SECONDS = 600
+
+_SUPERSEDED_MANAGERS = ("kubectl", "before-first-apply", "pulumi-kubernetes", FIELD_MANAGER)
+"""How the managers begin whose fields an update takes over unasked (the provider's `fixCSAFieldManagers`)."""
 
 
 def build_body(type_: str, inputs: Properties) -> dict[str, Any]:
@@ -62,6 +66,8 @@ def apply_object(
     seconds: float,
     progress: Progress,
     ignored: Sequence[str] = (),
+    reruns: bool = False,
+    force: bool = True,
     last_applied: Properties | None = None,
 ) -> tuple[str, dict[str, Any]]:
     """Applies an object and waits until it is ready; what is ignored of it stays as it is.
@@ -70,7 +76,9 @@ def apply_object(
         replace: whether the object cannot be changed in place.
         seconds: time limit to become ready.
         progress: prints what it waits for.
-        ignored: paths of ignored fields.
+        ignored: paths of ignored fields. A replacement ignores none.
+        reruns: whether a Job that has failed is replaced.
+        force: whether it takes over the fields of any other manager.
         last_applied: the object after the last run, if its inputs are the same: if it has not changed since,
             there is nothing to apply. While its spec is the same, its pods are not awaited: as with Pulumi,
             a pod whose node is away must not stop an update of something else.
@@ -80,8 +88,7 @@ def apply_object(
     """
     ref = make_reference(body)
     before = cluster.get(ref)
-    # A Job that failed is run again: a Job that only exists has done nothing.
-    replace = replace or (before is not None and bool(job_failure(before)))
+    replace = replace or (reruns and before is not None and bool(job_failure(before)))
     stored = (last_applied or {}).get("metadata") or {}
 
     def await_changes(live: dict[str, Any]) -> dict[str, Any]:
@@ -91,16 +98,16 @@ def apply_object(
 
     if before is not None and is_same_revision(before["metadata"], stored) and not replace:
         return "unchanged", await_changes(before)
-    body = keep_ignored_fields(body, before, ignored)
-    if replace and before is not None:
-        _delete_for_replacement(cluster, ref, progress)
     try:
-        live = cluster.apply(ref, body if replace else drop_foreign_fields(body, before, ignored))
+        live = None
+        if before is not None and not replace:
+            live = _update_object(cluster, fill_ignored_fields(body, before, ignored), force=force)
+            replace = live is None
+        if before is not None and replace:
+            _delete_for_replacement(cluster, ref, progress)
+        live = live or cluster.apply(ref, body)
     except ApiError as error:
-        if not _is_immutable_error(error) or before is None:
-            raise _explain_rejection(cluster, ref, error) from None
-        _delete_for_replacement(cluster, ref, progress)
-        live, replace = cluster.apply(ref, body), True
+        raise _explain_rejection(cluster, ref, error) from None
     if before is None:
         outcome = "created"
     elif replace:
@@ -111,22 +118,35 @@ def apply_object(
     return outcome, await_changes(live)
 
 
+def _update_object(cluster: Cluster, body: dict[str, Any], *, force: bool) -> dict[str, Any] | None:
+    """Returns the updated object; None for a Job of another spec, which a killed run has not replaced."""
+    ref = make_reference(body)
+    try:
+        return cluster.apply(ref, body, force=force)
+    except ApiError as error:
+        if ref.kind == "Job" and _is_immutable_error(error):
+            return None
+        managers = re.findall(r'conflicts? with "([^"]+)"', error.message)
+        if not managers or not all(name.startswith(_SUPERSEDED_MANAGERS) for name in managers):
+            raise
+    return cluster.apply(ref, body)
+
+
 def _is_immutable_error(error: ApiError) -> bool:
     return error.status == 422 and ("immutable" in error.message or "Forbidden" in error.message)
 
 
 def _delete_for_replacement(cluster: Cluster, ref: ObjectRef, progress: Progress) -> None:
-    """Deletes an object that cannot be changed in place. A StatefulSet's pods and volumes stay."""
+    """Deletes an object that cannot be changed in place, and a workload's pods with it."""
     if ref.kind in NEVER_REPLACED_KINDS:
         raise WarrenError(
             f"{ref} in context {cluster.context} cannot be changed in place, and replacing it would delete "
             "its contents.",
             "Undo the change, or move the contents and delete it by hand.",
         )
-    orphan = ref.kind in ("StatefulSet", "Deployment", "DaemonSet")
-    progress(f"{ref}: replacing" + (", its pods stay" if orphan else ""))
-    cluster.delete(ref, "Orphan" if orphan else "Foreground")
-    wait_until_deleted(cluster, ref, 120, progress)
+    progress(f"{ref}: replacing")
+    cluster.delete(ref, "Foreground")
+    wait_until_deleted(cluster, ref, DELETE_SECONDS, progress)
 
 
 def _explain_rejection(cluster: Cluster, ref: ObjectRef, error: ApiError) -> WarrenError:
@@ -134,7 +154,10 @@ def _explain_rejection(cluster: Cluster, ref: ObjectRef, error: ApiError) -> War
         401: "The kubeconfig's credentials are invalid or have expired: log in again.",
         403: "Grant the kubeconfig's user this permission, or use another context.",
         404: "Check that the cluster supports this kind, and that the namespace exists.",
+        409: "Undo the change, or remove that manager's entry from the object's managedFields.",
     }.get(error.status, f"Correct the settings, and run `{suggest_command('warren up')}` again.")
+    if _is_immutable_error(error):
+        remedy = "Undo the change, or delete the object, which the next update then creates."
     if error.status == 403 and ref.kind == "Namespace":
         remedy += " If the namespace exists, write existing_namespace: true in its region."
     if error.status == 404 and ref.api_version.startswith(f"{OPERATOR_GROUP}/"):

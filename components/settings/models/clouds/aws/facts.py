@@ -186,6 +186,5 @@ LOAD_BALANCER = LoadBalancerFacts(
         f"{_LOAD_BALANCER}-{key}"
         for key in ("type", "name", "private-ipv4-addresses", "ipv6-addresses")
     ),
-    creation_only=(f"{_LOAD_BALANCER}-eip-allocations",),
     is_private=_is_private_by_controller,
 )

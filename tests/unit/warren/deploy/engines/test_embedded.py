@@ -107,6 +107,14 @@ def test_a_failed_job_fails_up_and_is_run_again(make_project, server):
     assert counts["replace"] == 1, "a job that failed has done nothing, and must run again"
 
 
+def test_a_failed_job_stays_failed_without_replace_unready(make_project, server):
+    project = make_project(job="one", once="true")
+    for fails in (True, False):
+        server.fail_jobs = fails
+        with pytest.raises(WarrenError, match="backoff limit"):
+            run_embedded_up(project)
+
+
 def test_down_takes_everything_and_forgets_the_passwords(make_project, server):
     project = make_project(maps=2)
     run_embedded_up(project)

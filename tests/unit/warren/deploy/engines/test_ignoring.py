@@ -4,7 +4,8 @@ import pytest
 
 from tests.support.api_server import ApiServer
 from tests.support.projects import run_embedded_up
-from warren.deploy.engines.embedded.ignore_changes import drop_foreign_fields, keep_ignored_fields
+from warren.deploy.engines.embedded.ignore_changes import fill_ignored_fields
+from warren.errors import WarrenError
 
 SET = "/apis/apps/v1/namespaces/space/statefulsets/brokers"
 PROGRAM = """
@@ -50,30 +51,23 @@ IGNORED = ["spec.replicas"]
 
 
 def test_ignored_field_of_another_manager_is_omitted() -> None:
-    assert drop_foreign_fields(BODY, scaled(5), IGNORED) == {"spec": {"serviceName": "a"}}
-    assert drop_foreign_fields(BODY, scaled(5), []) == BODY
+    assert fill_ignored_fields(BODY, scaled(5), IGNORED) == {"spec": {"serviceName": "a"}}
+    assert fill_ignored_fields(BODY, scaled(5), []) == BODY
     assert BODY["spec"]["replicas"] == 3
 
 
-def test_ignored_field_without_another_manager_is_kept() -> None:
-    assert drop_foreign_fields(BODY, scaled(3, manager="warren"), IGNORED) == BODY
-    assert drop_foreign_fields(BODY, {"metadata": {}, "spec": {}}, IGNORED) == BODY
-    assert drop_foreign_fields(BODY, None, IGNORED) == BODY
+def test_ignored_field_that_is_shared_or_nobodys_gets_its_live_value() -> None:
+    shared = scaled(5)
+    shared["metadata"]["managedFields"][1]["fieldsV1"]["f:spec"]["f:replicas"] = {}
+    for live in (shared, {"metadata": {}, "spec": {"replicas": 5}}):
+        assert fill_ignored_fields(BODY, live, IGNORED)["spec"]["replicas"] == 5
+    assert fill_ignored_fields(BODY, {"metadata": {}, "spec": {}}, IGNORED) == BODY
 
 
-def test_replaced_object_keeps_its_ignored_fields() -> None:
-    assert keep_ignored_fields(BODY, scaled(5), IGNORED)["spec"] == {
-        "replicas": 5,
-        "serviceName": "a",
-    }
-    assert keep_ignored_fields(BODY, scaled(5), []) == BODY
-    assert keep_ignored_fields(BODY, None, IGNORED) == BODY
-    assert keep_ignored_fields({"spec": {}}, scaled(5), IGNORED) == {"spec": {"replicas": 5}}
-
-
-@pytest.mark.parametrize("change", [{"wait": 2}, {"service": "b"}])
-def test_up_keeps_autoscaled_replicas(make_project, server, change):
-    """Also where the StatefulSet is made anew, as for another service."""
+@pytest.mark.parametrize(
+    ("change", "replicas"), [({"wait": 2}, None), ({"service": "b"}, 3)], ids=["update", "replace"]
+)
+def test_only_a_replacement_sets_the_autoscaled_replicas(make_project, server, change, replicas):
     run_embedded_up(make_project(PROGRAM))
     live = server.objects[SET]
     assert live["spec"]["replicas"] == 3
@@ -82,7 +76,7 @@ def test_up_keeps_autoscaled_replicas(make_project, server, change):
     run_embedded_up(make_project(PROGRAM, **change))
     applied = server.objects[SET]["applied"]["spec"]
     assert applied["minReadySeconds"] == change.get("wait", 1)
-    assert applied.get("replicas") == (5 if "service" in change else None)
+    assert applied.get("replicas") == replicas
 
 
 def test_up_keeps_an_ignored_field_that_it_manages(make_project, server):
@@ -102,31 +96,36 @@ def hold(*paths):
     return pulumi.ResourceOptions(provider=provider, ignore_changes=ignored)
 labels, roles = {"team": config.get("team") or "a"}, {"primary": config.get("primary") or "east"}
 core.v1.ConfigMap("zone", metadata={"name": "zone", "namespace": "space", "labels": labels},
-    data=roles, opts=hold("metadata"))
+    data=roles, opts=hold(config.get("held")))
 batch.v1.Job("apply", metadata={"name": "apply", "namespace": "space"},
     spec={"template": {"metadata": {"labels": labels, "annotations": roles}, "spec": {"containers": []}}},
-    opts=hold("metadata", "spec.template.spec", "spec.template.metadata.labels"))
+    opts=hold("spec.template.spec", "spec.template.metadata.labels"))
 """
 ZONE = "/api/v1/namespaces/space/configmaps/zone"
 JOB = "/apis/batch/v1/namespaces/space/jobs/apply"
 
 
-def test_held_paths_do_not_send_the_api_servers_fields_back(make_project, server):
+def test_held_metadata_fails_as_with_the_provider(make_project):
     run_embedded_up(make_project(HELD))
-    server.objects[ZONE]["metadata"]["managedFields"] = [{"manager": "warren"}]
+    with pytest.raises(WarrenError, match="managedFields must be nil"):
+        run_embedded_up(make_project(HELD, held="metadata", primary="west"))
+
+
+def test_an_update_keeps_held_paths_and_a_replacement_takes_the_programs(make_project, server):
+    run_embedded_up(make_project(HELD))
     server.objects[JOB]["spec"]["template"]["metadata"]["labels"]["controller-uid"] = "1"
-    run_embedded_up(make_project(HELD, held="failover", team="b", primary="west"))
+    run_embedded_up(make_project(HELD, held="metadata.labels", team="b", primary="west"))
     zone, job = server.objects[ZONE]["applied"], server.objects[JOB]["applied"]
     assert zone["metadata"] == {"name": "zone", "namespace": "space", "labels": {"team": "a"}}
     assert zone["data"] == {"primary": "west"}
     assert job["spec"]["template"]["metadata"] == {
-        "labels": {"team": "a"},
+        "labels": {"team": "b"},
         "annotations": {"primary": "west"},
     }
 
 
 def test_held_change_is_applied_by_the_next_update(make_project, server):
     run_embedded_up(make_project(HELD))
-    run_embedded_up(make_project(HELD, held="failover", team="b", primary="west"))
+    run_embedded_up(make_project(HELD, held="metadata.labels", team="b", primary="west"))
     run_embedded_up(make_project(HELD, team="b", primary="west"))
     assert server.objects[ZONE]["metadata"]["labels"] == {"team": "b"}

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from warren.components.settings.models.stack import NODES_CA
+from warren.components.shared.kubernetes.load_balancer import build_replacement_options
 from warren.plan.comparison.consequences import ResourceChange, list_consequences
 from warren.plan.comparison.consequences.access import is_open_to_internet
 from warren.plan.comparison.consequences.images import describe_image_change, image_version
@@ -209,8 +210,11 @@ def test_replaced_load_balancer_keeps_its_static_addresses():
 
 
 def test_aws_takes_other_addresses_for_another_balancer_only():
-    assert len(replacement_paths(SERVICE, diff_properties(balanced(), GIVEN))) == 1
-    assert replacement_paths(SERVICE, diff_properties(balanced(), balanced(type="nlb"))) == []
+    named = build_replacement_options(list(GIVEN["metadata"]["annotations"])).replace_on_changes
+    addresses, other = (diff_properties(balanced(), new) for new in (GIVEN, balanced(type="nlb")))
+    assert len(replacement_paths(SERVICE, addresses, replacing=named)) == 1
+    assert replacement_paths(SERVICE, other, replacing=named) == []
+    assert replacement_paths(SERVICE, addresses) == [], "the provider knows no cloud's annotation"
 
 
 def upgraded_by(channel, version):
