@@ -7,6 +7,8 @@ import signal
 import subprocess
 from pathlib import Path
 
+from tests.pulumi.failures import shorten_output
+
 
 @contextlib.contextmanager
 def start_update(directory: Path, environment: dict, *, is_killed=False):
@@ -27,7 +29,9 @@ def start_update(directory: Path, environment: dict, *, is_killed=False):
                 _kill_session(update.pid)
             else:
                 update.send_signal(signal.SIGINT)
-            print(f"$ pulumi up, ended early\n{update.communicate()[0][-4000:]}", flush=True)
+            print(
+                f"$ pulumi up, ended early\n{shorten_output(update.communicate()[0])}", flush=True
+            )
     if is_killed:
         subprocess.run(["pulumi", "cancel", "--yes"], cwd=directory, env=environment, check=True)
 

@@ -19,6 +19,7 @@ import yaml
 
 from tests.lab.waiting import poll_until
 from tests.pulumi import lab_defaults
+from tests.pulumi.failures import shorten_output
 from tests.support.paths import ROOT
 from warren.lab.parts import fetch_kubernetes
 
@@ -64,8 +65,8 @@ class Site:
         )
         said = done.stdout + done.stderr
         if command[0] == "pulumi" and not {"--json", "export"} & {*command}:
-            print(f"$ {' '.join(command)}\n{said[-12000:]}", flush=True)
-        assert fails in (None, bool(done.returncode)), said[-12000:]
+            print(f"$ {' '.join(command)}\n{shorten_output(said)}", flush=True)
+        assert fails in (None, bool(done.returncode)), shorten_output(said)
         return said if fails else done.stdout
 
     def export_release(self, commit: str) -> Path:

@@ -8,6 +8,7 @@ import sys
 
 import yaml
 
+from tests.pulumi.failures import shorten_output
 from tests.support.refactorings import PRELUDE
 
 
@@ -31,7 +32,7 @@ class Stack:
             text=True,
             check=False,
         )
-        assert bool(done.returncode) == fails, (done.stdout + done.stderr)[-6000:]
+        assert bool(done.returncode) == fails, shorten_output(done.stdout + done.stderr)
         return done.stdout + done.stderr if fails else done.stdout
 
     def create(self):

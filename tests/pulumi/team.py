@@ -18,6 +18,7 @@ from tests.lab.consuming import drain_deliveries
 from tests.lab.fenced import Roles
 from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import ROOT
+from tests.pulumi.failures import shorten_output
 from tests.support.dev import config_without_monitoring
 from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
@@ -115,8 +116,9 @@ class Team(Roles):
             check=False,
         )
         said = done.stdout + done.stderr
-        print(f"$ {script}\n{'' if '--json' in script or 'export' in script else said[-6000:]}")
-        assert done.returncode != 0 if code is None else done.returncode == code, said[-6000:]
+        shown = shorten_output(said)
+        print(f"$ {script}\n{'' if '--json' in script or 'export' in script else shown}")
+        assert done.returncode != 0 if code is None else done.returncode == code, shown
         return said
 
     def run_workflow(self, command: str, code: int | None = 0) -> str:
@@ -141,17 +143,18 @@ class Team(Roles):
         finally:
             self.file.write_text(before)
 
-    def consume(self, region: str, names: set[str]) -> None:
-        """Consumes in a region until all these messages have come."""
-        missing = set(names)
+    def consume(self, region: str, names: set[str]) -> set[str]:
+        """Consumes in a region until all these messages have come, and returns all that have."""
+        read: set[str] = set()
 
         def has_all() -> bool:
-            missing.difference_update(drain_deliveries(self, region))
-            return not missing
+            read.update(drain_deliveries(self, region))
+            return names <= read
 
         poll_until(
-            has_all, lambda: f"{len(missing)} of {len(names)} messages are missing in {region}"
+            has_all, lambda: f"{len(names - read)} of {len(names)} messages are missing in {region}"
         )
+        return read
 
     def read_json(self, script: str) -> Any:
         """Returns what a command prints on standard output, whatever its exit code."""

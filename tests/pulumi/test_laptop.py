@@ -14,6 +14,7 @@ import yaml
 
 from tests.pulumi import lab_defaults
 from tests.pulumi.conftest import ROOT, needs_pulumi, needs_root
+from tests.pulumi.failures import shorten_output
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import await_replicated
 from warren.lab.parts import fetch_kubernetes
@@ -62,7 +63,7 @@ class Shell:
             text=True,
             check=False,
         )
-        print(f"$ {commands}\n{done.stdout[-6000:]}{done.stderr[-6000:]}", flush=True)
+        print(f"$ {commands}\n{shorten_output(done.stdout + done.stderr)}", flush=True)
         assert done.returncode == 0
         return done.stdout
 

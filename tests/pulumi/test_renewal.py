@@ -24,6 +24,7 @@ from tests.lab.kube import region_cluster, run_in_broker
 from tests.lab.waiting import poll_until
 from tests.pulumi.aging import deploy_aged_certificates
 from tests.pulumi.conftest import ROOT, MakeProject, needs_pulumi, needs_root
+from tests.pulumi.failures import shorten_output
 from tests.support.dev import config_without_monitoring
 from tests.support.projects import server
 from warren.clients.stack.region import list_broker_pods
@@ -68,7 +69,7 @@ class Stack(Roles):
             text=True,
             check=False,
         )
-        assert done.returncode == 0, (done.stdout + done.stderr)[-6000:]
+        assert done.returncode == 0, shorten_output(done.stdout + done.stderr)
         print(f"{datetime.now(UTC):%T} pulumi {' '.join(arguments)}")
         return done.stdout
 
