@@ -7,7 +7,7 @@ WARREN := $(VENV)/bin/warren
 # `warren up` tells how long the whole took, what came before it included.
 STARTED := $(shell date +%s.%N)
 
-.PHONY: up down status test test-all test-unit test-programs test-tools test-smoke test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
+.PHONY: up down status test test-all test-unit test-programs test-tools test-smoke test-brokers-quick test-brokers test-walk test-journey test-lab test-lab-shared test-lab-own test-lab-area \
 	test-pulumi test-clouds test-newest-sdk soak bench bench-replication bench-synchronous bench-converted bench-streams bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-failover-update bench-vhosts lint docs venv lock clean
 
 venv: $(VENV)/.made
@@ -46,15 +46,16 @@ docs: venv ## the documentation as a site, in build/site
 
 PYTEST := $(VENV)/bin/python -m pytest
 
-STAGES := $(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-unit --alone test-programs --alone test-tools --alone test-walk
+STAGES := $(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-unit --alone test-programs --alone test-tools --alone test-walk \
+	--alone test-journey
 FIRST_TIER := lint test-unit test-smoke
 
 test: venv ## lint, the Python tests, and links and a failover on bare brokers
 	@$(STAGES) $(FIRST_TIER)
-	@echo 'left to `make test-all`, for their time: test-programs test-tools test-brokers-quick test-walk'
+	@echo 'left to `make test-all`, for their time: test-programs test-tools test-brokers-quick test-walk test-journey'
 
-test-all: venv ## also whole programs under mocks, Erlang, Spin, alerts, packaging, releases, more bare brokers, and a walk through the product on a lab
-	@$(STAGES) $(FIRST_TIER) test-programs test-tools test-brokers-quick test-walk
+test-all: venv ## also whole programs under mocks, Erlang, Spin, alerts, packaging, releases, more bare brokers, a walk on a lab, and a journey with the pulumi on PATH
+	@$(STAGES) $(FIRST_TIER) test-programs test-tools test-brokers-quick test-walk test-journey
 
 # These need a toolchain, or git's history.
 WITH_TOOLS := tests/erlang tests/monitoring tests/releases tests/unit/installing tests/unit/benchmarks
@@ -88,6 +89,9 @@ test-brokers: venv ## the plugin and the links in bare brokers on loopback, with
 
 test-walk: venv
 	@$(PYTEST) tests/lab/test_walk.py
+
+test-journey: venv
+	@$(PYTEST) tests/pulumi/test_journey.py -m engine -vv --durations 0
 
 AREAS := $(sort $(patsubst tests/lab/%/__init__.py,%,$(wildcard tests/lab/*/__init__.py)))
 OWN_LABS = $(foreach area,$(AREAS),$(if $(shell grep -l own_lab tests/lab/$(area)/*.py),test-lab-own-$(area)))

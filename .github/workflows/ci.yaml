@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test, test-programs, test-tools, test-brokers-quick, test-walk] # together, test-all
+        target: [test, test-programs, test-tools, test-brokers-quick, test-walk, test-journey] # together, test-all
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -36,10 +36,15 @@ jobs:
         with:
           go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
           cache: false
+      - name: Install the Pulumi CLI
+        if: matrix.target == 'test-journey'
+        uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
+        with:
+          pulumi-version: 3.272.0
       - name: Install the keys of the images' packages
         run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
       # Brokers need root file systems, network namespaces and control groups, which only root may make.
-      - run: sudo env "PATH=$PATH" CI=true 'WARREN_REQUIRE=root|\bgo\b' make "$TARGET"
+      - run: sudo env "PATH=$PATH" CI=true 'WARREN_REQUIRE=root|\bgo\b|real Pulumi' make "$TARGET"
         env:
           TARGET: ${{ matrix.target }}
 

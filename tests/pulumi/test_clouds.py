@@ -7,7 +7,14 @@ import pytest
 
 from tests.lab.waiting import poll_until
 from tests.pulumi.clouds.partner import PARTNER, start_partner
-from tests.pulumi.clouds.projects import PREVIEWERS, PROGRAMS, READERS, CloudProject
+from tests.pulumi.clouds.projects import (
+    PREVIEWERS,
+    PROGRAMS,
+    READERS,
+    CheckoutProject,
+    CloudProject,
+    Program,
+)
 from tests.pulumi.clouds.stand_ins import start_clouds
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.ledger import publish_all_along
@@ -35,8 +42,6 @@ def list_clusters(clouds, operation):
 
 
 def deploy(project, clouds):
-    project.pulumi("preview", "--policy-pack", "policies")
-    assert list_changes(clouds) == []
     project.up()
     assert list_clusters(clouds, "create") == project.program.packages
     project.await_healthy()
@@ -144,6 +149,8 @@ def test_a_shipped_program_outlives_its_primarys_cloud_and_loses_no_message(star
     project = CloudProject(site, program, f"{lab.state().place(primary).gateway}/32")
     partner = start_partner(site, linked[0], [primary, standby]) if linked else None
     with start_clouds(lab, site) as clouds:
+        project.pulumi("preview", "--policy-pack", "policies")
+        assert list_changes(clouds) == []
         deploy(project, clouds)
         producers = project.read_credentials(program.producer, [primary, standby])
         consumers = project.read_credentials(program.consumer, program.packages)
@@ -159,3 +166,17 @@ def test_a_shipped_program_outlives_its_primarys_cloud_and_loses_no_message(star
             consume(partner, PARTNER, "inbox", confirmed)
 
         destroy(project, clouds)
+
+
+def test_the_checkouts_prod_stack_outlives_its_primarys_cloud_and_loses_no_message(start_site):  # noqa: F811
+    program = Program({"use1": "aws", "weu": "azure-native", "ane1": "gcp"})
+    lab, site = start_site(*program.packages, images=[MONITORING])
+    project = CheckoutProject(site, program, f"{lab.state().place('use1').gateway}/32")
+    with start_clouds(lab, site) as clouds:
+        deploy(project, clouds)
+        producers = project.read_credentials(program.producer, ["use1", "weu"])
+        consumers = project.read_credentials(program.consumer, ["use1", "weu"])
+        confirmed = lose_primary(project, clouds, lab, producers)
+        fail_over(project, clouds, consumers)
+        confirmed |= fail_back(project, clouds, lab, producers)
+        consume(consumers["use1"], "use1", QUEUE, confirmed)

@@ -9,53 +9,30 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-import yaml
 
 from tests.pulumi.conftest import REGIONS, ROOT, needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
-from tests.pulumi.own_stacks import OwnStack
+from tests.pulumi.own_stacks import OwnStack, consume, name_messages, publish
+from tests.pulumi.readme_stack import DEPLOY, FAIL_OVER, PREVIEW, WAIT_FOR_HEALTH, start_team
 from tests.pulumi.team import Team, list_preview_lines
-from tests.support.dev import config_without_monitoring
 from tests.support.pages import read_blocks
 from tests.support.patience import PATIENCE
-from warren.lab.api import Lab
+from warren.lab.monitoring import MONITORING
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
 CLIENT = f"timeout {PATIENCE} .venv/bin/python -m examples.client"
 
 
-def build_stack_file(kubeconfig: Path) -> str:
-    """Returns the README's stack file with the lab's clusters, addresses, images and small brokers."""
-    config = yaml.safe_load(read_blocks("README.md", "yaml")[0])["config"]
-    dev = config_without_monitoring()
-    config["warren:broker"] |= dev["warren:broker"] | {"replicas": 1}
-    config["warren:naming"] = dev["warren:naming"] | config["warren:naming"]
-    for name, region in config["warren:regions"].items():
-        region.update(context=f"lab-{name}", kubeconfig=str(kubeconfig))
-        del region["egress"]
-    return yaml.safe_dump({"config": config})
-
-
 @pytest.fixture
 def team(tmp_path: Path) -> Iterator[Team]:
-    # The test ends with a region cut off, so it can't share the other tests' lab.
-    lab = Lab(tmp_path / "lab")
-    try:
-        lab.up(REGIONS)
-        team = Team(tmp_path, lab)
-        team.environment["PULUMI_SKIP_CONFIRMATIONS"] = "true"
-        (team.directory / "Pulumi.shop.yaml").write_text(build_stack_file(lab.kubeconfig))
+    with start_team(tmp_path) as team:
         yield team
-    finally:
-        lab.down()
 
 
 def test_the_readmes_stack_file_deploys_previews_and_fails_over(team: Team) -> None:
-    deploy, preview, fail_over = read_blocks("README.md", "sh")[0].split("\n\n")
-
-    team.run(deploy)
-    team.run(".venv/bin/warren status --stack shop --wait")
+    team.run(DEPLOY)
+    team.run(WAIT_FOR_HEALTH)
     team.read_outputs()
     for user in ("producer", "consumer"):
         team.run(
@@ -65,13 +42,13 @@ def test_the_readmes_stack_file_deploys_previews_and_fails_over(team: Team) -> N
     team.run(f"{CLIENT} publish --settings producer.json --count 3")
 
     team.set_config({"topology.vhosts.shop.queues.invoices.type": "quorum"})
-    previewed = team.run(preview)
+    previewed = team.run(PREVIEW)
     assert 'queues.invoices {"type": "quorum"}' in previewed
     assert len(list_preview_lines(previewed)) < 60
 
     team.wait_until_replicated("west", "east")
     team.lab.cut("east")
-    team.run(fail_over)
+    team.run(FAIL_OVER)
     consumed = team.run(f"{CLIENT} consume --settings consumer.json --count 3")
     assert f"connected to {team.outputs.regions['west'].host}" in consumed
     assert re.findall(r"^\S+ message (\d)$", consumed, re.M) == ["1", "2", "3"]
@@ -80,7 +57,6 @@ def test_the_readmes_stack_file_deploys_previews_and_fails_over(team: Team) -> N
 def test_the_readmes_commands_fail_its_program_over_and_no_confirmed_message_is_missing(start_site):  # noqa: F811
     lab, site = start_site(*REGIONS)
     (program,) = read_blocks("README.md", "python")
-    deploy, preview, fail_over = read_blocks("README.md", "sh")[0].split("\n\n")
     stack = OwnStack(site, "shop", has_stack=False)
     site.environment |= {"PULUMI_SKIP_CONFIRMATIONS": "true", "PULUMI_SKIP_CHECKPOINTS": "true"}
 
@@ -105,16 +81,42 @@ def test_the_readmes_commands_fail_its_program_over_and_no_confirmed_message_is_
         return site.run("bash", "-c", 'timeout "$@" 2>&1', "-", str(PATIENCE), *command, cwd=ROOT)
 
     stack.write_text(program)
-    run(deploy)
+    run(DEPLOY)
     outputs = stack.read_outputs()
     assert "100 confirmed" in run_client("publish", "shop", "--count", "100")
     stack.await_replica(100)
 
     stack.write_text(program.replace("queues={", 'queues={"invoices": {}, '))
-    assert "queues.invoices" in run(preview)
+    assert "queues.invoices" in run(PREVIEW)
 
     lab.cut("east")
-    assert "west has opened to applications" in run(fail_over)
+    assert "west has opened to applications" in run(FAIL_OVER)
     assert "10 confirmed" in run_client("publish", "shop", "--count", "10")
     consumed = run_client("consume", "worker", "--count", "110")
     assert len(set(re.findall(r"^(\S+) message \d+$", consumed, re.M))) == 110
+
+
+def test_the_readmes_program_fails_over_with_monitoring_and_config_maps_that_change_in_place(
+    start_site,  # noqa: F811
+):
+    """A cloud's `Cluster` makes such a provider. The README's own replaces each ConfigMap."""
+    lab, site = start_site(*REGIONS, images=[MONITORING])
+    (program,) = read_blocks("README.md", "python")
+    mutable = program.replace("context=name", "context=name, enable_config_map_mutable=True")
+    assert mutable != program
+    stack = OwnStack(site, "shop", has_stack=False)
+    stack.write_text(
+        f'{mutable}\nmq.Monitoring("east", cluster=east)\nmq.Monitoring("west", cluster=west)\n'
+    )
+    site.environment["PULUMI_SKIP_CONFIRMATIONS"] = "true"
+    site.run("bash", "-e", "-c", DEPLOY, cwd=stack.directory)
+    users, orders = stack.read_outputs()["credentials"], name_messages("order")
+    publish(users["east"]["shop"], "east", "orders", "new", orders)
+    stack.await_replica(len(orders))
+
+    lab.cut("east")
+    said = site.run("bash", "-e", "-c", FAIL_OVER, cwd=stack.directory)
+    assert "west has opened to applications" in said
+    assert re.search(r"ConfigMap \S*west-names-zone updated", said)
+    assert re.search(r"ConfigMap \S*west\S*-prometheus-\d updated", said)
+    consume(users["west"]["worker"], "west", "orders.work", orders)

@@ -4,7 +4,7 @@ import pytest
 
 LEFT_OUT = {
     "make test": "more Python tests, lint, and links and a failover on real brokers",
-    "make test-all": "those, whole programs, Erlang, alerts, packaging, releases, and one walk on a lab",
+    "make test-all": "those, whole programs, Erlang, alerts, packaging, releases, and a lab with each engine",
     "make test-lab": "the other tests on real brokers, and those with the Pulumi CLI",
     "make test-clouds": "the clouds' resources through their real providers",
     "make soak": "the long variants",

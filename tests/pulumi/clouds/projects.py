@@ -13,6 +13,7 @@ import yaml
 from tests.pulumi.clouds import partner
 from tests.pulumi.lab_defaults import BROKER, SERVER
 from tests.pulumi.own_stacks import EXAMPLES, OwnStack
+from tests.support.paths import ROOT
 
 READERS = {
     "aws": ("warren-read", "warren-readers"),
@@ -65,14 +66,17 @@ class CloudProject(OwnStack):
         site.environment["PATH"] = (
             f"{Path(sys.prefix, 'bin')}{os.pathsep}{site.environment['PATH']}"
         )
+        self.write_files(applications)
+        self.git("init", "--initial-branch", "main")
+        self.commit("Start the project")
+
+    def write_files(self, applications):
         (self.directory / "Pulumi.yaml").unlink()
-        super().warren("init", "--components", "--cloud", program.cloud or "aws")
-        if program.cloud:
+        super().warren("init", "--components", "--cloud", self.program.cloud or "aws")
+        if self.program.cloud:
             self._fit_generated_stack(applications)
         else:
             self._copy_three_clouds(applications)
-        self.git("init", "--initial-branch", "main")
-        self.commit("Start the project")
 
     @contextlib.contextmanager
     def edit_config(self):
@@ -143,3 +147,25 @@ class CloudProject(OwnStack):
             # The policies for production ask for three brokers, digests and a KMS.
             del config["warren:production"]
         self.pulumi("stack", "select", "--create", "prod")
+
+
+class CheckoutProject(CloudProject):
+    """The checkout's own program, with its `Pulumi.prod.yaml`."""
+
+    def write_files(self, applications):
+        for name in ("__main__.py", self._stack_file.name):
+            shutil.copy(ROOT / name, self.directory)
+        project = yaml.safe_load((ROOT / "Pulumi.yaml").read_text())
+        project["runtime"]["options"]["virtualenv"] = sys.prefix
+        self.write_project(project)
+        with self.edit_config() as config:
+            config["warren:broker"] |= BROKER | {"service": {"allowed_sources": [applications]}}
+            monitoring = config["warren:monitoring"]
+            monitoring.update(prometheus=SERVER, alertmanager=SERVER, image_pull_policy="Never")
+            for receiver in monitoring["receivers"]:
+                receiver["url"] = "https://127.0.0.1:9/"
+            for region in config["warren:regions"].values():
+                region["api"]["authorized"] = [applications]
+            # A vote needs three brokers in each region, and would race with the update.
+            config["warren:dr"].pop("automatic", None)
+        self._create_stack()

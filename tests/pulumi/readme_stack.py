@@ -1,0 +1,50 @@
+"""The README's stack file and its commands, on a lab of their own."""
+
+import contextlib
+from collections.abc import Generator
+from pathlib import Path
+
+import yaml
+
+from tests.lab.replication.estate import USER
+from tests.pulumi.conftest import REGIONS
+from tests.pulumi.team import Team
+from tests.support.pages import read_blocks
+from tests.support.paths import DEV_FILE
+from warren.lab.api import Lab
+from warren.lab.images import DEFAULT_RABBITMQ
+from warren.lab.monitoring import MONITORING
+
+DEPLOY, PREVIEW, FAIL_OVER = read_blocks("README.md", "sh")[0].split("\n\n")
+WAIT_FOR_HEALTH = ".venv/bin/warren status --stack shop --wait"
+
+
+def build_stack_file(kubeconfig: Path, *, is_monitored: bool) -> str:
+    """Returns the README's stack file with the lab's clusters, addresses, images and small brokers."""
+    config = yaml.safe_load(read_blocks("README.md", "yaml")[0])["config"]
+    dev = yaml.safe_load(DEV_FILE.read_text("utf-8"))["config"]
+    config["warren:broker"] |= dev["warren:broker"] | {"replicas": 1}
+    config["warren:naming"] = dev["warren:naming"] | config["warren:naming"]
+    for name, region in config["warren:regions"].items():
+        region.update(context=f"lab-{name}", kubeconfig=str(kubeconfig))
+        del region["egress"]
+    if is_monitored:
+        config["warren:monitoring"] = dev["warren:monitoring"]
+        users = {USER: {"role": "producer"}, "consumer": {"role": "consumer"}}
+        config["warren:topology"]["users"] = users
+    return yaml.safe_dump({"config": config})
+
+
+@contextlib.contextmanager
+def start_team(directory: Path, *, is_monitored: bool = False) -> Generator[Team]:
+    """Yields a fresh clone with the stack file. `is_monitored` adds monitoring and a ledger's users."""
+    lab = Lab(directory / "lab")
+    try:
+        lab.up(REGIONS, [DEFAULT_RABBITMQ, *([MONITORING] if is_monitored else [])])
+        team = Team(directory, lab)
+        team.environment["PULUMI_SKIP_CONFIRMATIONS"] = "true"
+        stack_file = build_stack_file(lab.kubeconfig, is_monitored=is_monitored)
+        (team.directory / "Pulumi.shop.yaml").write_text(stack_file)
+        yield team
+    finally:
+        lab.down()

@@ -1,0 +1,88 @@
+"""One journey with the real `pulumi`, for `make test-all`: the README's stack file, with monitoring.
+
+The tests build on one another, in their order.
+"""
+
+import logging
+import shutil
+
+import dns.resolver
+import pytest
+
+from tests.lab.automatic.ledger import Ledger, publishing_everywhere
+from tests.lab.kube import run_in_broker
+from tests.lab.waiting import poll_until
+from tests.pulumi.conftest import needs_root
+from tests.pulumi.readme_stack import DEPLOY, FAIL_OVER, PREVIEW, WAIT_FOR_HEALTH, start_team
+
+pytestmark = [
+    pytest.mark.engine,
+    pytest.mark.skipif(
+        shutil.which("pulumi") is None,
+        reason="the deployment and the failover by the real Pulumi were NOT TESTED: no `pulumi` on PATH",
+    ),
+    needs_root,
+]
+
+UP = "pulumi up --skip-preview"
+
+
+@pytest.fixture(scope="module")
+def team(tmp_path_factory):
+    logging.getLogger("pika").setLevel(logging.CRITICAL)
+    with start_team(tmp_path_factory.mktemp("journey"), is_monitored=True) as team:
+        yield team
+
+
+@pytest.fixture(scope="module")
+def confirmed():
+    """The messages that east has confirmed, of which west may lack the last until east is back."""
+    return set()
+
+
+def list_names(ledger: Ledger, region: str) -> set[str]:
+    return {name for where, name in list(ledger.confirmed) if where == region}
+
+
+def test_the_stack_is_deployed_and_healthy(team):
+    team.run(DEPLOY)
+    assert "HEALTHY" in team.run(WAIT_FOR_HEALTH)
+    team.read_outputs()
+
+
+def test_an_edit_is_previewed_and_reaches_the_brokers(team):
+    team.set_config({"topology.vhosts.shop.queues.invoices.type": "quorum"})
+    assert 'queues.invoices {"type": "quorum"}' in team.run(PREVIEW)
+    team.run(UP)
+    for region in team.outputs.regions:
+        assert "invoices" in run_in_broker(team, region, "rabbitmqctl", "list_queues", "-p", "shop")
+
+
+def test_the_failover_opens_west_with_what_was_replicated(team, confirmed):
+    with publishing_everywhere(team) as ledger:
+        ledger.wait_for_confirms("east")
+        replicated = list_names(ledger, "east")
+        team.wait_until_replicated("west", "east")
+        team.lab.cut("east")
+        assert "west has opened to applications" in team.run(FAIL_OVER)
+        ledger.wait_for_confirms("west")
+    assert ledger.list_overlaps() == []
+    late = list_names(ledger, "east") - replicated
+    confirmed |= late - team.consume("west", replicated | list_names(ledger, "west"))
+
+
+def test_the_global_name_leads_to_west(team):
+    client = team.read_json(".venv/bin/warren client --stack shop --user consumer --json")
+    resolver = dns.resolver.Resolver(configure=False)
+    resolver.nameservers = client["name_servers"]
+    west = team.outputs.regions["west"].host
+    poll_until(lambda: [str(one) for one in resolver.resolve(client["host"])] == [west])
+
+
+def test_east_returns_closed_and_no_confirmed_message_is_missing(team, confirmed):
+    team.lab.heal("east")
+    poll_until(lambda: team.fence("east").get("open") is False)
+    team.run(f"pulumi config rm --path warren:dr.lost\n{UP}")
+    assert "HEALTHY" in team.run(WAIT_FOR_HEALTH)
+    team.consume("west", confirmed)
+    team.run("pulumi preview --expect-no-changes")
