@@ -20,6 +20,7 @@ from warren.components.shared.kubernetes import (
 )
 from warren.components.shared.kubernetes.network_rules import Egress
 from warren.components.shared.kubernetes.uid import read_uid
+from warren.components.state.deployed import get_known_state
 from warren.components.state.resources import ResourceKey
 from warren.components.topology.owned import OwnerName, build_patch_metadata
 
@@ -48,7 +49,9 @@ def add_link_files(
         renewed = renew_files(key, files, certificates or {})
         # A renewal may replace the Secret, which then needs each patch again. `ignore_changes` can't keep
         # the files: the provider would take them from the live Secret, and a replacement from the program.
-        if renewed or is_needed(cluster.broker.links_secret):
+        state = get_known_state()
+        is_deleted = state.objects.get(key) in state.unfinished.deleted  # by an earlier try
+        if renewed or is_deleted or is_needed(cluster.broker.links_secret):
             files = renewed or read_deployed_files(key) or files
             opts = add_purpose(opts, Purpose.FOLLOWS_ROLES)
     return core.v1.SecretPatch(

@@ -16,6 +16,7 @@ from tests.unit.components.guards.failovers import (
     write_secret,
 )
 from tests.unit.components.guards.updates import deploy
+from warren.components.state.unfinished import Unfinished
 from warren.components.topology.passwords import hash_password
 from warren.values import reveal_secrets
 
@@ -164,24 +165,26 @@ mq.ShovelLink("partner", source=partner, target=dr, vhost=shop, mode="move", sou
 """
 
 
-def test_a_renewal_sends_the_other_links_deployed_files_again():
+@pytest.mark.parametrize("is_retry", [False, True])
+def test_a_renewal_sends_the_other_links_deployed_files_again(monkeypatch, is_retry):
     """Pulumi ignores nothing in a patch that it replaces together with the Secret."""
     deployed, edited = (PARTNER.format(ca=certificate(days)) + LINKED for days in (400, 500))
-    update = deploy(write_program(FIRST, deployed)).prepare_next(renewed="a renewed certificate")
-    update.before = {
-        urn: outputs | {"validityEndTime": "2020-01-01T00:00:00Z"}
-        if "LocallySignedCert::" in urn
-        else outputs
-        for urn, outputs in update.before.items()
-    }
-    update.run(write_program(LOST, edited))
-    (patch,) = (
-        one
-        for one in update.registered.values()
-        if one.type.endswith(":SecretPatch") and one.name.startswith("partner-west")
-    )
+    update = deploy(write_program(FIRST, deployed)).prepare_next()
+    (urn,) = (one for one in update.before if one.endswith(":SecretPatch::partner-west-key"))
+    if is_retry:  # the first try has renewed the certificates, and deleted the patch
+        create = Unfinished.__init__
+        monkeypatch.setattr(
+            Unfinished, "__init__", lambda self, *_, **__: create(self, {urn}, {urn})
+        )
+    else:
+        update.renewed, ended = "a renewed certificate", {"validityEndTime": "2020-01-01T00:00:00Z"}
+        update.before = {
+            name: outputs | ended if "LocallySignedCert::" in name else outputs
+            for name, outputs in update.before.items()
+        }
+    patch = update.run(write_program(LOST, edited)).registered[urn]
     assert not patch.ignore_changes
-    assert reveal_secrets(patch.inputs) == reveal_secrets(update.earlier[patch.urn].inputs)
+    assert reveal_secrets(patch.inputs) == reveal_secrets(update.earlier[urn].inputs)
 
 
 def test_the_warning_of_held_changes_names_the_way_around_the_hold():
