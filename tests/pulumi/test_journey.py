@@ -3,9 +3,11 @@
 The tests build on one another, in their order.
 """
 
+import contextlib
 import logging
 import shutil
 
+import dns.exception
 import dns.resolver
 import pytest
 
@@ -76,7 +78,12 @@ def test_the_global_name_leads_to_west(team):
     resolver = dns.resolver.Resolver(configure=False)
     resolver.nameservers = client["name_servers"]
     west = team.outputs.regions["west"].host
-    poll_until(lambda: [str(one) for one in resolver.resolve(client["host"])] == [west])
+
+    def resolve_name():
+        with contextlib.suppress(dns.exception.DNSException):  # east's servers do not answer
+            return [str(one) for one in resolver.resolve(client["host"])]
+
+    poll_until(lambda: resolve_name() == [west], resolve_name)
 
 
 def test_east_returns_closed_and_no_confirmed_message_is_missing(team, confirmed):
