@@ -25,6 +25,24 @@ def has_conflict(fields, live, body):
     )
 
 
+def describe_conflict(live, body):
+    for entry in live["metadata"]["managedFields"]:
+        if entry["manager"] != "warren" and has_conflict(entry["fieldsV1"], live, body):
+            part = f' with subresource "{entry["subresource"]}"' if "subresource" in entry else ""
+            return f'Apply failed with 1 conflict: conflict with "{entry["manager"]}"{part}'
+    return ""
+
+
+def describe_immutable_change(old, new):
+    if new["kind"] == "Job" and old.get("spec") != new["spec"]:
+        return "spec.template: field is immutable"
+    if old.get("immutable") and old["data"] != new["data"]:
+        return "data: Forbidden: field is immutable when `immutable` is set"
+    if old.get("reclaimPolicy", new.get("reclaimPolicy")) != new.get("reclaimPolicy"):
+        return "reclaimPolicy: Forbidden: updates to reclaimPolicy are forbidden."
+    return ""
+
+
 class ApiServer:
     """Objects by path; `requests` has every request that may change something, `looked` the paths of the
     others. Of a kind it lists `listed` objects at most; None: it lets nobody list them. `pods` are those of
@@ -115,17 +133,14 @@ class ApiServer:
         old = self.objects.get(path)
         if "managedFields" in body["metadata"]:
             return 400, {"reason": "BadRequest", "message": "metadata.managedFields must be nil"}
-        if old is not None and "force=true" not in getattr(self.asked, "query", "force=true"):
-            for entry in old["metadata"]["managedFields"]:
-                if entry["manager"] != "warren" and has_conflict(entry["fieldsV1"], old, body):
-                    message = f'Apply failed with 1 conflict: conflict with "{entry["manager"]}"'
-                    return 409, {"reason": "Conflict", "message": message}
-        if old is not None and old["applied"] == body:
-            return 200, old
-        if old is not None and body["kind"] == "Job" and old["applied"].get("spec") != body["spec"]:
-            return 422, {"reason": "Invalid", "message": "spec.template: field is immutable"}
-        if old is not None and old.get("immutable") and old["data"] != body["data"]:
-            return 422, {"reason": "Invalid", "message": "data: Forbidden: field is immutable"}
+        if old is not None:
+            is_forced = "force=false" not in getattr(self.asked, "query", "")
+            if not is_forced and (conflict := describe_conflict(old, body)):
+                return 409, {"reason": "Conflict", "message": conflict}
+            if old["applied"] == body:
+                return 200, old
+            if invalid := describe_immutable_change(old["applied"], body):
+                return 422, {"reason": "Invalid", "message": invalid}
         self._version += 1
         new = copy.deepcopy(body)
         new["metadata"]["resourceVersion"] = str(self._version)

@@ -196,18 +196,17 @@ class ApplyHandler:
         is_replaced = bool(offline.find_replacing_changes(registration, changes)) and not leftovers
         if old is not None and is_replaced:
             _refuse_second_object(registration, old, changes, ref)
+        pending = replace(
+            entry,
+            id=str(ref),
+            intent="create" if old is None else (old.intent or "update"),
+            leftovers=leftovers,
+            outputs={} if old is None else old.outputs,  # for other regions, if this one is lost
+        )
         if old is None or old.intent or changes:
-            # Written before the object is created, so that the next run knows about it if this one is killed.
-            intent = "create" if old is None else (old.intent or "update")
-            # With the last outputs: other regions need them if this one is lost.
+            # The next run has to know the object if this one is killed, and a change that was never applied.
             self._state.put(
-                replace(
-                    entry,
-                    id=str(ref),
-                    intent=intent,
-                    leftovers=leftovers,
-                    outputs={} if old is None else old.outputs,
-                )
+                replace(pending, inputs=old.inputs) if old and not leftovers else pending
             )
         if registration.delete_before_replace:
             self._delete_renamed_objects(cluster, old, leftovers)
@@ -223,7 +222,8 @@ class ApplyHandler:
             reruns=_has_annotation(body, "replaceUnready")
             or ALL_PROPERTIES in registration.replace_on_changes,
             # Pulumi sends nothing for unchanged inputs, whereas this engine corrects drift.
-            force=not (changes or (old and old.intent)) or self._is_forced(registration, body),
+            force=(old is not None and not changes) or self._is_forced(registration, body),
+            on_accepted=lambda: self._state.put(pending) if changes else None,
             last_applied=old.outputs if old and not (old.intent or changes or leftovers) else None,
         )
         self._delete_renamed_objects(cluster, old, leftovers)

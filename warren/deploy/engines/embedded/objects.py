@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from warren.clients.kubernetes import FIELD_MANAGER, ApiError, Cluster
@@ -68,6 +68,7 @@ def apply_object(
     ignored: Sequence[str] = (),
     reruns: bool = False,
     force: bool = True,
+    on_accepted: Callable[[], None] = lambda: None,
     last_applied: Properties | None = None,
 ) -> tuple[str, dict[str, Any]]:
     """Applies an object and waits until it is ready; what is ignored of it stays as it is.
@@ -79,6 +80,7 @@ def apply_object(
         ignored: paths of ignored fields. A replacement ignores none.
         reruns: whether a Job that has failed is replaced.
         force: whether it takes over the fields of any other manager.
+        on_accepted: is called once the API server has the change, before the wait.
         last_applied: the object after the last run, if its inputs are the same: if it has not changed since,
             there is nothing to apply. While its spec is the same, its pods are not awaited: as with Pulumi,
             a pod whose node is away must not stop an update of something else.
@@ -108,6 +110,7 @@ def apply_object(
         live = live or cluster.apply(ref, body)
     except ApiError as error:
         raise _explain_rejection(cluster, ref, error) from None
+    on_accepted()
     if before is None:
         outcome = "created"
     elif replace:
@@ -119,21 +122,21 @@ def apply_object(
 
 
 def _update_object(cluster: Cluster, body: dict[str, Any], *, force: bool) -> dict[str, Any] | None:
-    """Returns the updated object; None for a Job of another spec, which a killed run has not replaced."""
+    """Returns the updated object; None for a Job or an `immutable` object, which has to be replaced."""
     ref = make_reference(body)
     try:
         return cluster.apply(ref, body, force=force)
     except ApiError as error:
-        if ref.kind == "Job" and _is_immutable_error(error):
+        is_immutable = error.status == 422 and "immutable" in error.message
+        if is_immutable and (ref.kind == "Job" or body.get("immutable")):
             return None
-        managers = re.findall(r'conflicts? with "([^"]+)"', error.message)
-        if not managers or not all(name.startswith(_SUPERSEDED_MANAGERS) for name in managers):
+        managers = re.findall(r'conflicts? with "([^"]+)"( with subresource)?', error.message)
+        if not managers or any(
+            subresource or not name.startswith(_SUPERSEDED_MANAGERS)
+            for name, subresource in managers
+        ):
             raise
     return cluster.apply(ref, body)
-
-
-def _is_immutable_error(error: ApiError) -> bool:
-    return error.status == 422 and ("immutable" in error.message or "Forbidden" in error.message)
 
 
 def _delete_for_replacement(cluster: Cluster, ref: ObjectRef, progress: Progress) -> None:
@@ -156,8 +159,6 @@ def _explain_rejection(cluster: Cluster, ref: ObjectRef, error: ApiError) -> War
         404: "Check that the cluster supports this kind, and that the namespace exists.",
         409: "Undo the change, or remove that manager's entry from the object's managedFields.",
     }.get(error.status, f"Correct the settings, and run `{suggest_command('warren up')}` again.")
-    if _is_immutable_error(error):
-        remedy = "Undo the change, or delete the object, which the next update then creates."
     if error.status == 403 and ref.kind == "Namespace":
         remedy += " If the namespace exists, write existing_namespace: true in its region."
     if error.status == 404 and ref.api_version.startswith(f"{OPERATOR_GROUP}/"):

@@ -8,12 +8,21 @@ from warren.errors import WarrenError
 MAP = "/api/v1/namespaces/space/configmaps/map"
 FORCED = {"pulumi.com/patchForce": "true"}
 REPLACING = {"replace_on_changes": ['data["a.b"]']}
+DENIED = 403, {"reason": "Forbidden", "message": "no right"}
+STORAGE_CLASS = """
+import pulumi, pulumi_kubernetes as k
+provider = k.Provider("p", kubeconfig="kubeconfig", context="test")
+k.storage.v1.StorageClass(
+    "fast", metadata=dict(name="fast"), provisioner="disks",
+    reclaim_policy=pulumi.Config("small").require("policy"), opts=pulumi.ResourceOptions(provider=provider))
+"""
 
 
 def write_program(value, provider=None, annotations=None, name="map", immutable=False, **options):
     return f"""
 import pulumi, pulumi_kubernetes as k
-provider = k.Provider("p", kubeconfig="kubeconfig", context="test", **{provider or {}})
+provider = k.Provider(
+    "p", kubeconfig="kubeconfig", context="test", enable_config_map_mutable=True, **{provider or {}})
 k.core.v1.ConfigMap(
     "map", metadata=dict(name={name!r}, namespace="space", annotations={annotations}),
     data={{"a.b": {value!r}}}, immutable={immutable},
@@ -28,10 +37,12 @@ def update(make_project):
     )
 
 
-def take_field(server, manager):
+def take_field(server, manager, **more):
     server.written(MAP, data={"a.b": "theirs"}, applied={})
     fields = {"f:data": {"f:a.b": {}}}
-    server.objects[MAP]["metadata"]["managedFields"] = [{"manager": manager, "fieldsV1": fields}]
+    server.objects[MAP]["metadata"]["managedFields"] = [
+        {"manager": manager, "fieldsV1": fields, **more}
+    ]
 
 
 def test_replace_on_changes_replaces_the_object(update, server):
@@ -59,20 +70,43 @@ def test_a_retained_object_outlives_its_renaming(update, server):
     assert MAP in server.objects
 
 
-def test_a_change_that_the_api_server_refuses_deletes_nothing(update, server):
+def test_an_immutable_config_map_is_replaced(update):
     update("1", immutable=True)
+    assert update("2", immutable=True)["replace"] == 1
+
+
+def test_an_immutable_field_that_the_provider_does_not_list_fails(make_project, server):
+    run_embedded_up(make_project(STORAGE_CLASS, policy="Retain"))
     for _attempt in range(2):
-        with pytest.raises(WarrenError, match="field is immutable"):
-            update("2", immutable=True)
-    assert server.objects[MAP]["data"] == {"a.b": "1"}
+        with pytest.raises(WarrenError, match="reclaimPolicy are forbidden"):
+            run_embedded_up(make_project(STORAGE_CLASS, policy="Delete"))
+    assert [one["reclaimPolicy"] for one in server.objects.values()] == ["Retain"]
 
 
-def test_a_change_of_another_managers_field_is_a_conflict(update, server):
+@pytest.mark.parametrize(("value", "operation"), [("2", "replace"), ("1", "same")])
+def test_a_replacement_that_never_began_can_be_repeated_or_undone(update, server, value, operation):
+    options = {"delete_before_replace": True, **REPLACING}
+    update("1", **options)
+    handle = server.handle
+    server.handle = lambda method, *more: DENIED if method == "DELETE" else handle(method, *more)
+    with pytest.raises(WarrenError, match="no right"):
+        update("2", **options)
+    server.handle = handle
+    assert update(value, **options).keys() == {"same", operation}
+
+
+@pytest.mark.parametrize(
+    ("manager", "more"), [("controller", {}), ("kubectl", {"subresource": "scale"})]
+)
+def test_a_change_of_another_managers_field_conflicts_until_it_is_undone(
+    update, server, manager, more
+):
     update("1")
-    take_field(server, "controller")
+    take_field(server, manager, **more)
     for _attempt in range(2):
-        with pytest.raises(WarrenError, match='conflict with "controller"'):
+        with pytest.raises(WarrenError, match=f'conflict with "{manager}"'):
             update("2")
+    update("1")
 
 
 @pytest.mark.parametrize(
