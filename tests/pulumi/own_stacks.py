@@ -217,11 +217,11 @@ def consume(credentials: dict, region: str, queue: str, bodies: set[str]) -> Non
 
 
 def await_replicated(print_status, count: int) -> None:
-    """Waits until the standby's replica has so many messages, by the text of `warren status --json`."""
+    """Waits until each standby's replica has so many messages, by the text of `warren status --json`."""
 
     def count_replicated():
-        (standby,) = json.loads(print_status())["failover"].values()
-        return standby["replica"]["messages"]
+        standbys = json.loads(print_status())["failover"].values()
+        return min(standby["replica"]["messages"] for standby in standbys)
 
     poll_until(lambda: count_replicated() >= count, count_replicated)
 
