@@ -38,5 +38,6 @@ def test_west_opens_after_a_failed_failover_of_0_10_0(tmp_path, remedy):
             team.run(read_command())
             assert team.fence("west")["open"]
         team.run("git checkout -q -\npulumi up")
-        assert (team.fence("west")["open"], team.fence("west")["epoch"]) == (True, 2)
+        role = team.fence("west")
+        assert (role["open"], role["epoch"]) == (True, 3 if remedy == "command" else 2)
         team.consume("west", {name for _, name in ledger.confirmed})
