@@ -15,14 +15,14 @@ from pulumi.runtime.proto import resource_pb2
 
 from tests.support.refactorings import PRELUDE
 from warren.components.shared.document_compression import unpacked
-from warren.components.shared.engine_protocol import READ_STATE
+from warren.components.shared.engine_protocol import LOST_CONTEXT, READ_STATE
 from warren.plan.comparison.ignore_changes import apply_ignore_changes
 from warren.plan.sdk import program as runner
 from warren.plan.sdk.monitor import Monitor, Registration, RegistrationResult
 from warren.plan.sdk.structs import from_struct, to_struct
 from warren.project.project import read_project
 from warren.testing.mocks import Mocks
-from warren.values import reveal_secrets
+from warren.values import reveal_secrets, value_at
 
 
 @dataclass
@@ -39,6 +39,8 @@ class Update:
         hooked: the URNs of the resources with a hook before their creation, which only Pulumi runs.
         read: the names of the resources that were only read.
         asked: the providers' functions that were called.
+        external: the ID and the provider of each resource that was only read, by URN.
+        earlier_external: the same of the last update.
     """
 
     before: dict = field(default_factory=dict)
@@ -54,9 +56,13 @@ class Update:
     read: list[str] = field(default_factory=list)
     asked: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    external: dict[str, dict] = field(default_factory=dict)
+    earlier_external: dict[str, dict] = field(default_factory=dict)
 
     def prepare_next(self, **more) -> Update:
-        return Update(self.outputs, dict(self.registered), self.stacks, **more)
+        return Update(
+            self.outputs, dict(self.registered), self.stacks, earlier_external=self.external, **more
+        )
 
     def register(self, registration):
         old = self.earlier.get(registration.urn)
@@ -81,7 +87,11 @@ class Update:
     def invoke(self, token, arguments):
         if token == "pulumi:pulumi:getResource":
             urn = arguments["urn"]
-            return {"state": self.outputs[urn]} if urn in self.outputs else {}
+            if urn not in self.outputs:
+                return {}
+            found = self.registered.get(urn)
+            id_ = Mocks().make_id(found.type, found.name) if found and found.custom else ""
+            return {"urn": urn, "id": id_, "state": self.outputs[urn]} | self.external.get(urn, {})
         if token != READ_STATE:
             self.asked.append(token)
             return Mocks().call(MockCallArgs(token, arguments, ""))[0]
@@ -89,7 +99,10 @@ class Update:
 
     def _describe_deployed(self, urn):
         if (old := self.earlier.get(urn)) is None:
-            return {"outputs": self.before[urn]}
+            read = self.earlier_external.get(urn)
+            return {"outputs": self.before[urn]} | (
+                {"custom": True, "external": True, **read} if read else {}
+            )
         return {
             "outputs": self.before[urn],
             "custom": old.custom,
@@ -191,14 +204,35 @@ class Update:
                         update.aliases[answer.urn] = urn
                 if request.hooks.before_create:
                     update.hooked.append(answer.urn)
+                if request.remote:
+                    self.render_chart(update.registered[answer.urn], request.provider)
                 return answer
+
+            def render_chart(self, chart, provider):
+                """Each chart has the volume claims that its value `claims` names."""
+                if value_at(update.outputs.get(chart.provider), "context") == LOST_CONTEXT:
+                    raise RuntimeError("configured Kubernetes cluster is unreachable")
+                for name in value_at(chart.inputs, "values", "claims") or ():
+                    claim = resource_pb2.RegisterResourceRequest(
+                        type="kubernetes:core/v1:PersistentVolumeClaim",
+                        name=f"{chart.inputs.get('resourcePrefix', chart.name)}:{name}",
+                        parent=chart.urn,
+                        custom=True,
+                        provider=provider,
+                        object=to_struct({"metadata": {"name": name}}),
+                    )
+                    super().RegisterResource(claim)
 
             def ReadResource(self, request):  # noqa: N802
                 update.read.append(request.name)
-                urn = f"{request.parent.rpartition('::')[0]}${request.type}::{request.name}"
+                urn = self._build_urn(request.parent, request.type, request.name)
                 if request.type == "pulumi:pulumi:StackReference":
                     other = {"name": request.name, "outputs": update.stacks[request.name]}
                     return resource_pb2.ReadResourceResponse(urn=urn, properties=to_struct(other))
+                if urn in update.outputs:
+                    raise RuntimeError(f"Duplicate resource URN {urn}")
+                provider = request.provider.rpartition("::")[0]
+                update.external[urn] = {"id": request.id, "provider": provider}
                 update.outputs[urn] = from_struct(request.properties)
                 return resource_pb2.ReadResourceResponse(urn=urn, properties=request.properties)
 
