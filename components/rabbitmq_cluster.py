@@ -110,7 +110,7 @@ class RabbitMQCluster(RegionComponent):
 
             Namespace("orders", opts=east.resource_options())
         """
-        return self._internals.application_objects.build_options()
+        return self._internals.application_options.build_options()
 
     @contextmanager
     def _prepare_creation(

@@ -1,7 +1,8 @@
 """Lets Pulumi create an object that may exist already: after a killed update, or in place of a placeholder.
 
 The caller's provider would refuse with "already exists". So a copy of that provider applies the object over
-whatever is there. That would not run a Job or install a Helm release again, so these get a new name.
+whatever is there. That would not run a Job or install a Helm release again, so warren's own get a new
+name.
 """
 
 from __future__ import annotations
@@ -14,13 +15,14 @@ from typing import Any, cast
 import pulumi
 
 from warren.components.guards.stand_in_provider import copy_provider
+from warren.components.shared.providers import replace_provider
 from warren.components.shared.sdk_internals import has_stack_resource
-from warren.components.state.application_objects import ApplicationObject
 from warren.components.state.claims import get_claims
 from warren.components.state.deployed import DeployedState
 from warren.components.state.placeholders import (
     FIELD_MANAGER,
     UNSETTLED,
+    describe_placeholder,
     is_postponed,
     read_placeholder,
 )
@@ -78,27 +80,30 @@ def adopt_object(
 
 def adopt_application_object(
     args: pulumi.ResourceTransformationArgs,
-    deployed: ApplicationObject,
+    urn: str,
     instance: str,
     provider: pulumi.ProviderResource | None,
     state: DeployedState,
 ) -> pulumi.ResourceTransformationResult | None:
     """Does the same for an object of the user's, which keeps its name. `instance` is its region's label."""
-    may_exist = read_placeholder(deployed.outputs) == UNSETTLED
+    was_adopted = ResourceKey((_ADOPTION, PROVIDER), instance) in state.objects
+    deployed = state.others.read_outputs(urn)
+    may_exist = read_placeholder(deployed) == UNSETTLED
     if args.type_ == RELEASE:
-        importing = pulumi.ResourceOptions(import_=deployed.id)
+        importing = pulumi.ResourceOptions(
+            import_=describe_placeholder(RELEASE, deployed, UNSETTLED)[0]
+        )
         return (
             pulumi.ResourceTransformationResult(args.props, args.opts.merge(importing))
             if may_exist
             else None
         )
+    name = read_property(deployed, "metadata", "name")
     if args.type_ == JOB:
-        return _rename(args, [deployed.outputs], may_exist=may_exist)
-    if not may_exist and ResourceKey((_ADOPTION, PROVIDER), instance) not in state.objects:
-        return None
-    result = _apply_over(
-        args, deployed.outputs, _create_adopter(instance, provider), may_exist=may_exist
-    )
+        args = _keep_suffix(args, name or "")
+    if not (may_exist or was_adopted):
+        return pulumi.ResourceTransformationResult(args.props, args.opts)
+    result = _apply_over(args, deployed, _create_adopter(instance, provider), may_exist=may_exist)
     metadata = result.props.get("metadata") or {}
     if (
         may_exist
@@ -106,12 +111,29 @@ def adopt_application_object(
         and read_fields(metadata).get("name") is None
     ):
         # With this annotation, the provider keeps the name in later updates.
-        name = read_property(deployed.outputs, "metadata", "name")
         named = _replace_fields(
             _add_annotation(metadata, "pulumi.com/autonamed", "true"), name=name
         )
         result.props = {**result.props, "metadata": named}
     return result
+
+
+def _keep_suffix(
+    args: pulumi.ResourceTransformationArgs, deployed: str
+) -> pulumi.ResourceTransformationArgs:
+    """A Job may be deployed with a suffix that warren has added, and would run again without it."""
+    metadata = args.props.get("metadata")
+    declared = read_fields(metadata).get("name")
+    found = re.fullmatch(r"(.+)-r\d+", deployed)
+    if declared is None or found is None:
+        return args
+    name = pulumi.Output.from_input(declared).apply(
+        lambda known: deployed if known == found[1] else known
+    )
+    properties = {**args.props, "metadata": _replace_fields(metadata, name=name)}
+    return pulumi.ResourceTransformationArgs(
+        args.resource, args.type_, args.name, properties, args.opts
+    )
 
 
 def _apply_over(
@@ -121,10 +143,7 @@ def _apply_over(
     *,
     may_exist: bool,
 ) -> pulumi.ResourceTransformationResult:
-    options = copy.copy(args.opts)
-    if may_exist:
-        options.provider = adopter
-        options.providers = None
+    options = replace_provider(args.opts, adopter) if may_exist else args.opts
     return pulumi.ResourceTransformationResult(_keep_manager(args.props, deployed), options)
 
 

@@ -108,7 +108,9 @@ class UpdateCheck:
         self._state = state
         self._owner = owner
         lost = [
-            LostRegion(name, context.cluster_name(region), f"region/{name}" in self._accepted)
+            LostRegion(
+                name, context.cluster_name(region), is_given_up=f"region/{name}" in self._accepted
+            )
             for region in (() if state.skips_lost else settings.dr.lost)
             for name in [context.resource_name(region)]
         ]

@@ -18,9 +18,10 @@ from warren.components.clouds.dns import (
 )
 from warren.components.clouds.existing.given import GivenCluster
 from warren.components.clouds.region_base import CloudSite
-from warren.components.guards.application_objects import ApplicationObjects
+from warren.components.guards.lost_regions import Place
 from warren.components.guards.maintenance import count_brokers, needs_maintenance
 from warren.components.guards.objects import build_object_options
+from warren.components.guards.resource_options import ApplicationOptions
 from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.hold.outage import get_outage
 from warren.components.hold.purposes import Purpose, add_purpose
@@ -105,7 +106,7 @@ class RegionResources:
         authority: the CA of its certificates.
         facts: what a vhost needs to know of it.
         as_reference: the same, with its provider and addresses.
-        application_objects: the user's own objects in its Kubernetes cluster.
+        application_options: the options for the user's own objects in its Kubernetes cluster.
         additions: the vhosts and links that the program has added.
         is_in_estate: whether an `Estate` has created it.
         is_deployed: whether the stack's state has it as a `RabbitMQCluster`.
@@ -152,9 +153,8 @@ class RegionResources:
         own = pulumi.ResourceOptions(
             parent=component, provider=cloud.provider, depends_on=after or None
         )
-        self.application_objects = ApplicationObjects(
-            context.resource_name(region), context.cluster_name(region), cloud.provider, after
-        )
+        place = Place(context.resource_name(region), context.cluster_name(region), cloud.provider)
+        self.application_options = ApplicationOptions(place, after, is_left_out=self.is_left_out)
         self._namespace = create_namespace_or_marker(region, context, spec, mesh, own)
         # Children of a component wait for its dependencies too.
         self._in_namespace = pulumi.ResourceOptions.merge(
@@ -175,7 +175,7 @@ class RegionResources:
         linked = [peers[other] for other in list_linked_regions(region, settings.links)]
         fenced = region in fenced_regions(settings.dr)
         if settings.dr.standby and region in settings.dr.voters:
-            self.application_objects.warn_of_unprepared()
+            self.application_options.warn_of_unprepared()
         plugin = None
         if settings.dr.replicates_queues and region in settings.dr.candidates:
             plugin = replication_plugin(watchdog=has_watchdog(settings.dr, region, spec.broker))

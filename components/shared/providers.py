@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Mapping
 
 import pulumi
@@ -47,3 +48,12 @@ def find_provider_in_options(
         if provider is not None and provider.package == package:
             return provider
     return opts.parent.get_provider(f"{package}:index:Provider") if opts.parent else None
+
+
+def replace_provider(
+    opts: pulumi.ResourceOptions, provider: pulumi.ProviderResource | None
+) -> pulumi.ResourceOptions:
+    """Returns options with this provider alone. `merge` would keep the one in `providers`."""
+    options = copy.copy(opts)
+    options.provider, options.providers = provider, None
+    return options

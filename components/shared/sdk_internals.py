@@ -104,6 +104,11 @@ async def invoke_engine(token: str, arguments: Mapping[str, str]) -> Mapping[str
     return dict(_read_attribute(answer, "return").fields)
 
 
+def decode_marked_value(value: Any) -> Any:
+    """Returns a value of the engine's protocol as JSON's data, in which secrets keep their marks."""
+    return json_format.MessageToDict(value)
+
+
 def decode_value(value: Any) -> Any:
     """Returns a value of the engine's protocol as plain data, with its secrets revealed."""
     unknown = _import_name("runtime.rpc", "UNKNOWN")
@@ -118,7 +123,7 @@ def decode_value(value: Any) -> Any:
             return reveal(fields.get("value"))
         return {key: reveal(inner) for key, inner in fields.items()}
 
-    return reveal(json_format.MessageToDict(value))
+    return reveal(decode_marked_value(value))
 
 
 async def fetch_resource_state(urn: str) -> Mapping[str, Any]:

@@ -21,6 +21,7 @@ from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIP
 from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.application_objects import (
     ApplicationObject,
+    OtherResources,
     is_kubernetes_object,
     parse_application_objects,
 )
@@ -73,7 +74,8 @@ class DeployedState:
         unchanged: the URNs of the resources that this update is known not to change.
         unfinished: what earlier updates have left undone.
         records: how the providers' resources were registered, by URN; none if the export has failed.
-        application_objects: the Kubernetes objects of others, likewise.
+        application_objects: how the Kubernetes objects of others were registered, likewise.
+        others: those objects and their charts, with their outputs.
     """
 
     outputs: Mapping[str, Mapping[str, Any]]
@@ -82,6 +84,7 @@ class DeployedState:
     unfinished: Unfinished = field(default_factory=Unfinished)
     records: Mapping[str, ResourceRecord] = field(default_factory=dict[str, ResourceRecord])
     application_objects: Sequence[ApplicationObject] = field(default_factory=list)
+    others: OtherResources = field(default_factory=OtherResources)
 
     @functools.cached_property
     def objects(self) -> Mapping[ResourceKey, str]:
@@ -124,6 +127,13 @@ class DeployedState:
     @functools.cached_property
     def _outputs_by_name(self) -> Mapping[tuple[str, str], Mapping[str, Any]]:
         return {(key.type, key.name): self.outputs[urn] for key, urn in self.objects.items()}
+
+    def find_application_object(self, urn: str) -> ApplicationObject | None:
+        return self._application_objects_by_urn.get(urn)
+
+    @functools.cached_property
+    def _application_objects_by_urn(self) -> Mapping[str, ApplicationObject]:
+        return {item.urn: item for item in self.application_objects}
 
     def find_inputs(self, key: ResourceKey) -> Mapping[str, Any]:
         """Returns its inputs likewise. The Kubernetes provider has a copy whose secrets can be read."""
@@ -239,13 +249,13 @@ def _ask_engine(stack: str) -> DeployedState | None:
     if "outputs" not in answer:
         return None
     resources = _decode_resources(answer["outputs"], may_be_own)
-    # Pulumi's own engine names no provider, so there the export has them.
-    objects = (
-        {}
-        if sdk_internals.is_run_by_pulumi()
-        else _decode_resources(answer["outputs"], is_kubernetes_object)
-    )
     outputs = _select_own(resources)
+    others = _select_others(answer["outputs"].struct_value.fields, outputs)
+    # Pulumi's own engine names no provider, so there the export has them.
+    objects = {
+        urn: sdk_internals.decode_marked_value(others[urn])
+        for urn in (() if sdk_internals.is_run_by_pulumi() else others)
+    }
     unchanged = sdk_internals.decode_value(answer[UNCHANGED]) if UNCHANGED in answer else ()
     return DeployedState(
         outputs,
@@ -253,6 +263,9 @@ def _ask_engine(stack: str) -> DeployedState | None:
         tuple(outputs.keys() & {*unchanged}),
         records=parse_records(resources),
         application_objects=parse_application_objects(objects, outputs),
+        others=OtherResources(
+            {urn: functools.partial(sdk_internals.decode_value, others[urn]) for urn in others}
+        ),
     )
 
 
@@ -274,6 +287,14 @@ def _select_own(resources: Mapping[str, Mapping[str, Any]]) -> dict[str, Mapping
     }
 
 
+def _select_others(resources: Mapping[str, Any], own: Collection[str]) -> dict[str, Any]:
+    return {
+        urn: resources[urn]
+        for urn in sorted(resources)
+        if urn not in own and is_kubernetes_object(Urn.parse(urn))
+    }
+
+
 def export_state(stack: str) -> DeployedState:
     """Returns the state as `pulumi stack export` prints it.
 
@@ -288,7 +309,10 @@ def export_state(stack: str) -> DeployedState:
             f"Cannot check what this update deletes: {error}. Make sure that `pulumi stack export` works in "
             "this directory. Nothing was changed."
         ) from None
-    return DeployedState(_select_own(_index_resources(deployment)))
+    resources = _index_resources(deployment)
+    own = _select_own(resources)
+    others = {urn: item.copy for urn, item in _select_others(resources, own).items()}
+    return DeployedState(own, others=OtherResources(others))
 
 
 def _index_resources(deployment: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:

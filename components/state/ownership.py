@@ -9,6 +9,7 @@ import pulumi
 from warren.components.shared.kubernetes.workload import COMPONENT, NAME
 from warren.components.shared.sdk_internals import is_remote
 from warren.components.shared.stack_outputs import OUTPUTS_COMPONENT
+from warren.components.state.placeholders import APPLICATION
 from warren.components.state.resources import (
     AUTHORITY,
     ESTATE,
@@ -68,7 +69,7 @@ def _is_own(parent: str, type_: str, name: str, properties: object) -> bool:
     labels, annotations = (
         read_fields(read_property(properties, "metadata", key)) for key in ("labels", "annotations")
     )
-    return (
+    return APPLICATION not in annotations and (
         (type_ == PROVIDER and name.endswith(STAND_IN))
         or (labels.get(NAME) == "rabbitmq" and labels.get(COMPONENT) in _DIRECT_CHILDREN)
         or any(key.startswith("warren.dev/") for key in annotations)

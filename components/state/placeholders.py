@@ -12,6 +12,7 @@ from typing import Any
 import pulumi
 
 from warren.components.shared.kubernetes.workload import INSTANCE
+from warren.components.state.application_objects import ApplicationObject
 from warren.components.state.resources import RELEASE, read_fields, read_instance, read_property
 
 POSTPONED = "warren.dev/postponed"
@@ -23,6 +24,9 @@ UNSETTLED = "unsettled"
 
 FIELD_MANAGER = "warren.dev/field-manager"
 """The annotation of a placeholder with the name under which the provider has applied the object."""
+
+APPLICATION = "warren.dev/application"
+"""The annotation of a placeholder for an object of the user's, whose parent may be one of warren's."""
 
 Placeholder = tuple[str, dict[str, Any]]
 """The ID and the properties with which a placeholder is read."""
@@ -66,3 +70,24 @@ def describe_placeholder(type_: str, deployed: Mapping[str, Any], kind: str) -> 
             key: pulumi.Output.secret(deployed[key]) for key in ("spec", "data") if key in deployed
         }
     return "/".join(kept[key] for key in ("namespace", "name") if key in kept), properties
+
+
+def describe_application_placeholder(
+    type_: str, deployed: Mapping[str, Any], kind: str | None, item: ApplicationObject | None
+) -> Placeholder:
+    """Returns a placeholder with all outputs of an object of the user's, since the program may read any.
+
+    Args:
+        kind: None for an object that is unfinished, or that the program only reads.
+        item: None if the export has failed. Then any output may be secret.
+    """
+    kind = kind or (ABSENT if item and item.is_read else UNSETTLED)
+    id_, properties = describe_placeholder(type_, deployed, kind)
+    metadata = {**properties["metadata"], **read_fields(deployed.get("metadata"))}
+    marks = {**properties["metadata"]["annotations"], APPLICATION: "true"}
+    outputs = {**deployed, "metadata": {**metadata, "annotations": metadata["annotations"] | marks}}
+    return item.id if item else id_, {
+        key: value if item and key in item.public else pulumi.Output.secret(value)
+        for key, value in outputs.items()
+        if not key.startswith("__")
+    }

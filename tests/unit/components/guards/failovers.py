@@ -1,5 +1,11 @@
 """A program with a primary, a standby and an application, for the tests of what a failover does."""
 
+from dataclasses import replace
+from unittest import mock
+
+from warren.components.state import deployed
+from warren.components.state.unfinished import guess_unfinished, parse_unfinished
+
 FIRST = {"primary": "east", "standby": ["west"]}
 LOST = {"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]}
 BACK = LOST | {"lost": []}
@@ -32,6 +38,30 @@ def write_secret(user="worker", vhost="shop"):
 login = {vhost}.credentials({user!r}, west)
 kubernetes.core.v1.Secret("login", string_data=login, opts=west.resource_options())
 """
+
+
+def give_up_east(program):
+    accepted = '**(dict(accept_loss=["region/east"]) if name == "east" else {})'
+    return program.replace("authority=ca, **{}", f"authority=ca, {accepted}")
+
+
+def run_without_export(before, program):
+    """Runs the next update as if `pulumi stack export` had failed."""
+
+    def read_state(read=deployed.read_state):
+        state = read()
+        unfinished = guess_unfinished(state.outputs, "no login")
+        return replace(state, unfinished=unfinished, records={}, application_objects=[])
+
+    with mock.patch.object(deployed, "read_state", read_state):
+        return before.prepare_next().run(program)
+
+
+def run_after(before, program, **export):
+    """Runs a program on a state whose export has these keys."""
+    read, unfinished = deployed.read_state, parse_unfinished(export, {})
+    with mock.patch.object(deployed, "read_state", lambda: replace(read(), unfinished=unfinished)):
+        return before.prepare_next().run(program)
 
 
 def forget_jobs(update):

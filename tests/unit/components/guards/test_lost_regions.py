@@ -1,16 +1,13 @@
 """Nothing in a lost region's part of the state fails an update, and the region can return or go."""
 
 import json
-from dataclasses import replace
-from unittest import mock
 
 import pytest
 
+from tests.unit.components.guards.failovers import run_after
 from tests.unit.components.guards.updates import Update, deploy
-from warren.components.state import deployed
 from warren.components.state.placeholders import is_postponed
 from warren.components.state.resources import JOB, PROVIDER
-from warren.components.state.unfinished import parse_unfinished
 from warren.values import reveal_secrets, value_at
 
 PROGRAM = """
@@ -32,13 +29,6 @@ dr = mq.Failover(primary="west", standby=["north"], epoch=2)
 west = cluster("west", on("west"), failover=dr, accept_loss=["region/east"])
 east = cluster("north", on("north"), failover=dr, authority=west.authority)
 """ + FIRST[FIRST.index("asia =") :]
-
-
-def run_after(before, program, **export):
-    """Runs a program on a state whose export has these keys."""
-    read, unfinished = deployed.read_state, parse_unfinished(export, {})
-    with mock.patch.object(deployed, "read_state", lambda: replace(read(), unfinished=unfinished)):
-        return before.prepare_next().run(program)
 
 
 def find(update, kind, name):
