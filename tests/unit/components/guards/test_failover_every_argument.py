@@ -1,12 +1,16 @@
-"""A failover of an edited program equals the failover of the deployed one, for each public argument."""
+"""A failover of an edited program equals the failover of the deployed one, whatever is edited."""
 
 import re
 from dataclasses import replace
 
 import pytest
 
+from tests.unit.components.guards import failovers
 from tests.unit.components.guards.argument_rows import list_rows
-from tests.unit.components.guards.updates import deploy
+from tests.unit.components.guards.drawn_objects import draw_objects
+from tests.unit.components.guards.failovers import BACK, FIRST, LOST
+from tests.unit.components.guards.updates import Update, deploy
+from warren.values import reveal_secrets
 
 PEERS = {"south": {"host": "192.0.2.7", "cluster_name": "south"}}
 WATCH = """
@@ -111,3 +115,62 @@ def test_a_changed_argument_does_not_change_a_failover(row):
     is_of_options = row.decision in ("kubernetes", "Namespace") or row.change == "protect=False"
     if not (differences or is_of_options or row.decision.startswith(("output", "warned"))):
         assert "Left for the next update" in update.read_summary()
+
+
+def list_own_objects(update):
+    """Returns what the state has of the drawn objects, which a placeholder has too."""
+    return {
+        urn: (outputs.get("spec"), outputs.get("data"), outputs.get("values"), outputs.get("name"))
+        for urn, outputs in reveal_secrets(update.outputs).items()
+        if "::my-" in urn and outputs
+    }
+
+
+@pytest.mark.parametrize("outage", ["lost", "beside other brokers", "unfinished", "given up"])
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(1, 10))]
+)
+def test_edited_objects_of_the_users_do_not_change_a_failover(seed, outage):
+    objects = draw_objects(f"{seed} {outage}")
+
+    def write_objects(roles, *, is_edited):
+        more = "".join(one.write_text(is_edited=is_edited) for one in objects)
+        if outage == "beside other brokers":
+            more += 'cluster("logs", options["east"], namespace="logs")'
+        program = failovers.write_program(roles, more)
+        return (
+            failovers.give_up_east(program) if outage == "given up" and roles is LOST else program
+        )
+
+    first = deploy(write_objects(FIRST, is_edited=False))
+    failed = [{"urn": urn, "initErrors": ["failed"]} for urn in list_own_objects(first)]
+    expected, failover = (
+        failovers.run_after(
+            first,
+            write_objects(LOST, is_edited=is_edited),
+            resources=failed if outage == "unfinished" else [],
+        )
+        for is_edited in (False, True)
+    )
+    assert failover.list_differences(expected) == {}
+    assert not [change for change in failover.list_changes() if " my-" in change]
+    assert list_own_objects(failover) == list_own_objects(first)
+    for one in objects:
+        if one.edit in ("none", "changed"):
+            assert failover.exported[one.name] == first.exported[one.name], one
+    own = (one for one in failover.registered.values() if one.custom and one.name.startswith("my-"))
+    assert {one.provider.rpartition("::")[2] for one in own} <= {"east-while-lost"}
+
+    edited = write_objects(BACK, is_edited=True)
+    back = failover.prepare_next().run(edited)
+    assert list_own_objects(back) == list_own_objects(
+        Update().run(write_objects(FIRST, is_edited=True))
+    )
+    jobs = {
+        one.name: one.inputs
+        for one in back.registered.values()
+        if "my-job" in one.name and one.custom
+    }
+    assert all(inputs["metadata"]["name"] == f"{name}-r7" for name, inputs in jobs.items())
+    if outage in ("lost", "beside other brokers"):
+        assert not [change for change in back.list_changes() if re.search(" my-.*-none", change)]
