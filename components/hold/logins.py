@@ -42,6 +42,24 @@ def read_deployed_vhost(owner: str) -> DeployedVhost | None:
     return DeployedVhost(name, {key: users[key] for key in users if key not in BUILT_IN_USERS})
 
 
+def read_other_users(instance: str, vhosts: Collection[str]) -> dict[str, str]:
+    """Returns the password hashes of the users that a region has from other owners than these vhosts."""
+    return {
+        user["name"]: user.get("password_hash", "")
+        for region, document in get_known_state().documents
+        if region == instance
+        and all(item["name"] not in vhosts for item in document.get("vhosts", ()))
+        for user in document.get("users", ())
+    }
+
+
+def list_generated_passwords() -> list[str]:
+    """Returns the deployed passwords that any `Users` has generated."""
+    state = get_known_state()
+    keys = (key for key in state.objects if key.types == (USERS, PASSWORD))
+    return [state.find_outputs(key)["result"] for key in keys]
+
+
 def read_generated_passwords(
     component: str, users: Collection[str]
 ) -> dict[str, pulumi.Output[str]]:

@@ -139,7 +139,10 @@ class VhostDefinitions:
         )
         self._component = component
         handles = {name: refer_to(cluster) for name, cluster in self.clusters.items()}
-        self.logins = Logins(self._identity.name, handles, self._describe_logins())
+        lenders = {user: lender.logins for user, lender in self._lenders.items()}
+        self.logins = Logins(
+            self._identity.name, self.vhost, handles, self._describe_logins(), lenders
+        )
         for name in self.clusters:
             self._tell_region(name)
             if name in self.logins.deployed or not get_outage().holds_definitions:
@@ -342,9 +345,11 @@ class VhostDefinitions:
     ) -> dict[str, Any]:
         """Returns a cluster's definitions, with their revision if another of the clusters can replace it."""
 
+        borrowed = {*self._lenders, *self.logins.read_moved_users(facts)}
+
         def build(name: str) -> dict[str, Any]:
             return build_vhost_document(
-                topology_in_region(self.topology, name), facts, passwords, hashes, self._lenders
+                topology_in_region(self.topology, name), facts, passwords, hashes, borrowed
             )
 
         candidates = self.clusters.keys() & {*facts.candidates}

@@ -7,13 +7,19 @@ from typing import Any
 
 import pulumi
 
-from warren.components.hold.logins import read_deployed_vhost, read_generated_passwords
+from warren.components.hold.logins import (
+    list_generated_passwords,
+    read_deployed_vhost,
+    read_generated_passwords,
+    read_other_users,
+)
 from warren.components.hold.outage import get_outage
 from warren.components.hold.outputs import DeployedEntries, warn_of_held_login
-from warren.components.rabbitmq.cluster_reference import ClusterHandle
+from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHandle
 from warren.components.shared.inputs import replace_unknown, resolve_mapping
 from warren.components.state.later_lines import compute_at_end
 from warren.components.topology.owned import OwnedDefinitions
+from warren.components.topology.passwords import hash_password
 from warren.components.virtual_host_parts.credentials import Login, build_login_entries
 
 _Entries = Mapping[str, str]
@@ -24,7 +30,9 @@ class Logins:
 
     Args:
         name: the vhost's first name in the program.
+        vhost: its name in RabbitMQ.
         declared: the program's logins, by user.
+        lenders: the logins of the vhost that has declared a user first, by user.
 
     Attributes:
         applied: the vhost's definitions in each cluster, unless a failover leaves them out.
@@ -33,19 +41,31 @@ class Logins:
     """
 
     def __init__(
-        self, name: str, clusters: Mapping[str, ClusterHandle], declared: Mapping[str, Login]
+        self,
+        name: str,
+        vhost: str,
+        clusters: Mapping[str, ClusterHandle],
+        declared: Mapping[str, Login],
+        lenders: Mapping[str, Logins],
     ) -> None:
         self._name = name
         self._clusters = clusters
         self._declared = declared
+        self._lenders = lenders
         self._is_held = get_outage().holds_definitions
         self.applied: dict[str, OwnedDefinitions] = {}
         self.requested: set[str] = set()
         self.deployed = {
-            cluster: vhost
+            cluster: found
             for cluster in (clusters if self._is_held else ())
-            if (vhost := read_deployed_vhost(f"{name}-{cluster}"))
+            if (found := read_deployed_vhost(f"{name}-{cluster}"))
         }
+        self._vhosts = {vhost, *(found.name for found in self.deployed.values())}
+
+    def read_moved_users(self, facts: ClusterFacts) -> Mapping[str, str]:
+        """Returns the password hashes of the users that a failover leaves with another owner in a cluster."""
+        instance = facts.context.cluster_name(facts.region)
+        return read_other_users(instance, self._vhosts) if self._is_held else {}
 
     def list_needed_users(self, cluster: str) -> pulumi.Input[Collection[str]]:
         """Returns the users that a failover has to add to a cluster, since the program hands them out."""
@@ -95,12 +115,33 @@ class Logins:
         return DeployedEntries(running, declared, warn_of_held_login)
 
     def _describe_login(self, user: str, cluster: str) -> Login:
-        declared = self._declared.get(user)
         vhost = self.deployed.get(cluster)
-        if vhost is None:
-            return self._declared[user]
-        if declared is None:
+        if vhost is not None and user not in self._declared:
             password = read_generated_passwords(self._name, [user]).get(user)
             return Login(user, vhost.applications[user], password)
-        granted = [vhost.name] if declared.vhosts else []
-        return Login(user, vhost.applications.get(user, granted), declared.password)
+        vhosts = self._declared[user].vhosts
+        if vhost is not None:
+            vhosts = vhost.applications.get(user, [vhost.name] if vhosts else [])
+        return Login(user, vhosts, self._lenders.get(user, self)._choose_password(user, cluster))
+
+    def _choose_password(self, user: str, cluster: str) -> pulumi.Output[str] | None:
+        """A user that stays with its former owner keeps its password too."""
+        declared = self._declared[user].password
+        if declared is None or not self._is_held:
+            return declared
+
+        def check_declared(password: str, deployed: str) -> str:
+            if user in self.requested and hash_password(user, password) != deployed:
+                warn_of_held_login(user)
+            return password
+
+        def choose(facts: ClusterFacts) -> pulumi.Output[str]:
+            deployed = self.read_moved_users(facts).get(user)
+            if deployed is None:
+                return declared
+            for password in list_generated_passwords():
+                if hash_password(user, password) == deployed:
+                    return pulumi.Output.secret(password)
+            return declared.apply(lambda password: check_declared(password, deployed))
+
+        return self._clusters[cluster].facts.apply(choose)

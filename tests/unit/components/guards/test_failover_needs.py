@@ -76,6 +76,32 @@ def test_a_new_vhost_is_created_only_if_the_program_asks_for_a_login_there(is_as
     assert_login_works(failover, secret, "billing-west" if is_asked else "shop-west")
 
 
+def write_billing(*users):
+    billing = {"queues": {"invoices": {}}, "users": dict.fromkeys(users, CONSUMER)}
+    return f'billing = mq.VirtualHost("billing", clusters=[east, west], **{billing})'
+
+
+@pytest.mark.parametrize("deployed", [write_billing("clerk"), ""], ids=["deployed", "new"])
+def test_a_user_that_moves_to_another_vhost_keeps_one_owner_and_its_password(deployed):
+    first = deploy(write_program(FIRST, deployed + write_secret()))
+    more = write_billing("clerk", "worker") + write_secret("worker", "billing")
+    failover = first.prepare_next().run(write_program(LOST, more, {"users": {}}))
+    shop, billing = (failover.read_document(f"{name}-west") for name in ("shop", "billing"))
+    assert [user["name"] for user in shop["users"]] == ["worker"]
+    assert [user["name"] for user in billing["users"]] == ["clerk"]
+    assert ("worker", "billing") in [(one["user"], one["vhost"]) for one in billing["permissions"]]
+    secret = failover.find_inputs("Secret", "login")["stringData"]
+    assert shop["users"][0]["password_hash"] == hash_password("worker", secret["password"])
+    assert "which this failover holds" not in str(failover.warnings)
+
+
+def test_a_moved_users_password_that_the_brokers_lack_is_warned_of():
+    first = write_program(FIRST, "", {"passwords": {"worker": "a password of the caller's own"}})
+    more = write_billing("worker") + write_secret("worker", "billing")
+    failover = deploy(first, write_program(LOST, more, {"users": {}}))
+    assert "a login for worker, which this failover holds" in str(failover.warnings)
+
+
 def test_indexing_the_credentials_by_an_undeployed_user_warns_and_does_not_fail():
     more = 'pulumi.export("one", shop.user_credentials["west"]["other"]["username"])'
     program = write_program(LOST, more, {"users": {"other": CONSUMER}})
