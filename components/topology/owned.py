@@ -158,10 +158,10 @@ class OwnedDefinitions(pulumi.ComponentResource):
         self._labels = facts.apply(lambda known: JOB.labels(known.context, known.region))
         owner = {"id": args.owner.id, **args.always}
         salt = {"salt": self._create_salt(name)} if args.has_given_password else {}
-        text = pulumi.Output.all(args.document, salt).apply(
+        self._wanted = pulumi.Output.all(args.document, salt).apply(
             lambda known: _render_document(known[0], {**owner, **known[1]})
         )
-        text = hold_owner_document(name, text, args.needed_users)
+        text = hold_owner_document(name, self._wanted, args.needed_users)
         self._secret_name = hold_secret_name(name, args.owner.object_name)
         secret = core.v1.Secret(
             name,
@@ -179,6 +179,37 @@ class OwnedDefinitions(pulumi.ComponentResource):
         earlier = read_applied_digest(get_known_state(), name)
         self.register_outputs({RECEIPT: build_receipt(self.job, done, earlier)})
 
+    def add_users(
+        self, name: str, users: Collection[str], after: Sequence[pulumi.Resource]
+    ) -> None:
+        """Applies a failover's document again, with users that were asked for too late for the first Job.
+
+        That Job can't wait for the request, which may itself wait for the Job. `name` tells the calls apart.
+        """
+        own = self.pulumi_resource_name
+        name = _name_job(f"{own}-{name}", self._args.owner)
+        needed = add_purpose(pulumi.ResourceOptions(parent=self), Purpose.NEEDED)
+        part = pulumi.ComponentResource("warren:topology:AddedUsers", name, None, needed)
+        text = hold_owner_document(own, self._wanted, users)
+        secret = core.v1.Secret(
+            name,
+            metadata=self._build_metadata(),
+            string_data={DOCUMENT_FILE: pulumi.Output.secret(text.apply(pack_document))},
+            opts=pulumi.ResourceOptions(parent=part),
+        )
+        digest = pulumi.Output.unsecret(text.apply(compute_digest))
+        self.job = batch.v1.Job(
+            name,
+            metadata=self._build_metadata(annotations=RETRIED),
+            spec=pulumi.Output.all(self._args.cluster.facts, digest, secret.metadata.name).apply(
+                lambda known: _build_applying_spec(*known)
+            ),
+            opts=pulumi.ResourceOptions(
+                parent=part, depends_on=[self.job, *after], delete_before_replace=True
+            ),
+        )
+        self.applied = pulumi.Output.all(self.applied, drop_dependencies(self.job.urn))
+
     def _create_job(
         self, name: str, digest: pulumi.Output[str], after: Sequence[pulumi.Resource]
     ) -> batch.v1.Job:
@@ -192,8 +223,8 @@ class OwnedDefinitions(pulumi.ComponentResource):
         return batch.v1.Job(
             job,
             metadata=self._build_metadata(annotations={**RETRIED, _DELETED_FIRST: "true"}),
-            spec=pulumi.Output.all(self._args.cluster.facts, digest).apply(
-                lambda known: self._build_spec(*known)
+            spec=pulumi.Output.all(self._args.cluster.facts, digest, self._secret_name).apply(
+                lambda known: _build_applying_spec(*known)
             ),
             opts=opts,
         )
@@ -205,11 +236,6 @@ class OwnedDefinitions(pulumi.ComponentResource):
 
     def _build_metadata(self, **fields: Any) -> meta.v1.ObjectMetaArgs:
         return meta.v1.ObjectMetaArgs(namespace=self._namespace, labels=self._labels, **fields)
-
-    def _build_spec(self, facts: ClusterFacts, digest: str) -> batch.v1.JobSpecArgs:
-        spec = _build_spec(facts, mount_document(self._secret_name), {DIGEST_ANNOTATION: digest})
-        spec.backoff_limit = 1  # each attempt may wait minutes for a link
-        return hold_job_pod(facts.context.resource_name(facts.region), spec)
 
     def _create_removal(self, name: str, document: str) -> helm.v3.Release:
         """Creates the release. Its Job needs no other object."""
@@ -290,6 +316,12 @@ def _name_job(name: str, owner: OwnerName) -> str:
     """Returns a name from which Pulumi can make the Job's."""
     valid = re.sub("[^a-z0-9]+", "-", name.lower()).strip("-")
     return shorten_name(name if valid == name else f"{valid}-{owner.digest}".lstrip("-"), 54)
+
+
+def _build_applying_spec(facts: ClusterFacts, digest: str, secret: str) -> batch.v1.JobSpecArgs:
+    spec = _build_spec(facts, mount_document(secret), {DIGEST_ANNOTATION: digest})
+    spec.backoff_limit = 1  # each attempt may wait minutes for a link
+    return hold_job_pod(facts.context.resource_name(facts.region), spec)
 
 
 def _build_spec(

@@ -157,7 +157,7 @@ class VhostDefinitions:
         """Has a failover create a login that the program hands out, with its vhost if that is new."""
         if user in self._lenders:
             self._lenders[user].request_login(user, cluster)
-        self.logins.requested.add(user)
+        self.logins.request_user(user)
         candidates = self.regions[cluster].facts.candidates if cluster in self.regions else ()
         for name in sorted(
             {cluster, *candidates} & (self.clusters.keys() - self.logins.applied.keys())

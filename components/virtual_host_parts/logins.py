@@ -55,6 +55,7 @@ class Logins:
         self._is_held = get_outage().holds_definitions
         self.applied: dict[str, OwnedDefinitions] = {}
         self.requested: set[str] = set()
+        self._added: dict[str, set[str]] = {}
         self.deployed = {
             cluster: found
             for cluster in (clusters if self._is_held else ())
@@ -69,9 +70,27 @@ class Logins:
 
     def list_needed_users(self, cluster: str) -> pulumi.Input[Collection[str]]:
         """Returns the users that a failover has to add to a cluster, since the program hands them out."""
+        missing = self._list_missing_users(cluster)
+
+        def take_requested() -> list[str]:
+            self._added[cluster] = missing & self.requested
+            return sorted(self._added[cluster])
+
+        return compute_at_end(take_requested) if missing else []
+
+    def request_user(self, user: str) -> None:
+        """Has a failover add a user. An `apply` may ask when a cluster's document is complete already."""
+        self.requested.add(user)
+        lender = self._lenders.get(user, self)
+        for cluster, added in self._added.items():
+            if user in self._list_missing_users(cluster) - added:
+                added.add(user)
+                after = [lender.applied[cluster].job] if cluster in lender.applied else []
+                self.applied[cluster].add_users(user, sorted(added), after)
+
+    def _list_missing_users(self, cluster: str) -> set[str]:
         vhost = self.deployed.get(cluster)
-        missing = self._declared.keys() - vhost.applications.keys() if vhost else set[str]()
-        return compute_at_end(lambda: sorted(missing & self.requested)) if missing else []
+        return self._declared.keys() - vhost.applications.keys() if vhost else set()
 
     def build_credentials(self, user: str, cluster: str) -> pulumi.Output[_Entries]:
         """Returns a user's connection settings, which are known once the cluster has the user."""

@@ -45,7 +45,11 @@ def read_owners(cluster: Cluster, namespace: str) -> list[Owner]:
     """
     path = f"/api/v1/namespaces/{namespace}/secrets?labelSelector={quote(_SELECTOR, safe='')}"
     owners = map(_parse_owner, cluster.request("GET", path).get("items") or ())
-    return sorted(filter(None, owners), key=lambda owner: owner.id)
+    # A failover may have applied an owner's document again, with more users.
+    ordered = sorted(
+        filter(None, owners), key=lambda owner: (owner.id, len(owner.document.get("users", ())))
+    )
+    return list({owner.id: owner for owner in ordered}.values())
 
 
 def _parse_owner(secret: JsonMapping) -> Owner | None:

@@ -102,6 +102,28 @@ def test_a_moved_users_password_that_the_brokers_lack_is_warned_of():
     assert "a login for worker, which this failover holds" in str(failover.warnings)
 
 
+def test_a_login_that_an_apply_asks_for_is_created_before_it_is_handed_out():
+    late = """
+login = shop.credentials("worker", west).apply(lambda _: shop.credentials("other", west))
+kubernetes.core.v1.Secret("login", string_data=login, opts=west.resource_options())
+"""
+    vhost = {"queues": {"new": {}}, "users": dict.fromkeys(["worker", "other", "idle"], CONSUMER)}
+    program = write_program(LOST, late, vhost)
+    failover = deploy(write_program(FIRST, write_secret()), program)
+    secret = failover.find_inputs("Secret", "login")["stringData"]
+    assert_login_works(failover, secret, "shop-west-other")
+    document = failover.read_document("shop-west-other")
+    assert document["owner"] == failover.read_document("shop-west")["owner"]
+    assert [user["name"] for user in document["users"]] == ["worker", "other"]
+    assert [queue["name"] for queue in document["queues"]] == ["work"]
+    order = [f"{one.type.rpartition(':')[2]} {one.name}" for one in failover.registered.values()]
+    assert order.index("Job shop-west") < order.index("Job shop-west-other")
+    assert order.index("Job shop-west-other") < order.index("Secret login")
+    following = failover.prepare_next().run(program)
+    assert_login_works(following, secret)
+    assert not [urn for urn in following.registered if urn.endswith("::shop-west-other")]
+
+
 def test_indexing_the_credentials_by_an_undeployed_user_warns_and_does_not_fail():
     more = 'pulumi.export("one", shop.user_credentials["west"]["other"]["username"])'
     program = write_program(LOST, more, {"users": {"other": CONSUMER}})
