@@ -1,6 +1,8 @@
 """An application in a program of the user's own. Its pod knows nothing but its Secret, and publishes."""
 
+import json
 import time
+from pathlib import Path
 
 from tests.lab.waiting import poll_until
 from tests.pulumi.lab_defaults import BROKER
@@ -39,7 +41,19 @@ end)().
 """
 """It names its region and its user in a message only after a first one was confirmed."""
 
+_CONTAINER = {"name": "main", "image": BROKER["image"], "imagePullPolicy": "Never"}
+_JOB = {
+    "template": {
+        "spec": {"containers": [_CONTAINER | {"command": ["true"]}], "restartPolicy": "Never"}
+    }
+}
+
 PROGRAM = f"""
+def deploy_migration(opts):
+    metadata = {{"name": "migrate-r7", "namespace": "default"}}
+    kubernetes.batch.v1.Job("migrate", metadata=metadata, spec={_JOB!r}, opts=opts)
+
+
 def deploy_application(region, credentials, opts, image={BROKER["image"]!r}):
     namespace = kubernetes.core.v1.Namespace(
         f"orders-{{region}}", metadata={{"labels": {{"warren/client": "true"}}}}, opts=opts
@@ -72,7 +86,39 @@ def deploy_application(region, credentials, opts, image={BROKER["image"]!r}):
         opts=opts,
     )
 """
-"""Defines `deploy_application`. The vhost needs the queue `QUEUE`. Another image fails the update."""
+"""Defines two functions. The application's vhost needs the queue `QUEUE`. Another image fails the update."""
+
+
+def write_chart(parent: Path) -> str:
+    """Writes a chart with a volume claim, a Deployment that mounts the claim, and a Job. Returns its path."""
+    labels = {"app": "database"}
+    mounts = [{"name": "data", "mountPath": "/data"}]
+    pod = {
+        "containers": [_CONTAINER | {"command": ["sleep", "infinity"], "volumeMounts": mounts}],
+        "terminationGracePeriodSeconds": 0,
+        "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "database"}}],
+    }
+    specs = {
+        ("v1", "PersistentVolumeClaim"): {
+            "accessModes": ["ReadWriteOnce"],
+            "resources": {"requests": {"storage": "10Mi"}},
+        },
+        ("apps/v1", "Deployment"): {
+            "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": pod},
+        },
+        ("batch/v1", "Job"): _JOB,
+    }
+    chart = parent / "database"
+    (chart / "templates").mkdir(parents=True)
+    (chart / "Chart.yaml").write_text("apiVersion: v2\nname: database\nversion: 1.0.0\n")
+    for (version, kind), spec in specs.items():
+        # The provider waits for a new claim to be pending, which a claim that is bound at once never is.
+        waiting = {"pulumi.com/skipAwait": "true"} if kind == "PersistentVolumeClaim" else {}
+        metadata = {"name": "database", "annotations": waiting}
+        item = {"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec}
+        (chart / "templates" / f"{kind}.yaml").write_text(json.dumps(item, indent=1))
+    return str(chart)
 
 
 def await_publishing(site, credentials: dict, region: str, user: str) -> None:

@@ -13,7 +13,7 @@ from tests.pulumi.aging import deploy_aged_certificates
 from tests.pulumi.cleaner import NO_JOBS, delete_finished_jobs
 from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
-from tests.pulumi.own_stacks import OwnStack, open_channel
+from tests.pulumi.own_stacks import OwnStack, open_channel, publish
 from tests.releases import COMMITS
 
 # ruff: noqa: F811 - the fixture
@@ -37,7 +37,8 @@ clusters = {
 }
 rights = {"role": "application", "permissions": {"shop": {"write": ".*", "read": ".*"}}}
 shop = mq.VirtualHost(
-    "shop", clusters=list(clusters.values()), queues={"beats": {}}, users={USER: rights, "test": rights}
+    "shop", clusters=list(clusters.values()), queues={"beats": {}},
+    users=dict.fromkeys([USER, "test", *LATE_USERS], rights),
 )
 for name, cluster in clusters.items():
     opts = cluster.resource_options() if IS_PREPARED else plain[name]
@@ -45,7 +46,14 @@ for name, cluster in clusters.items():
     if HAS_GROUP:
         note = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "note"}, "data": {"user": USER}}
         kubernetes.yaml.v2.ConfigGroup(f"group-{name}", objs=[note], opts=opts)
-pulumi.export("test", shop.credentials("test", clusters["west"]))
+if CHART:
+    opts = clusters["east"].resource_options()
+    chart = kubernetes.helm.v4.Chart("database", chart=CHART, namespace="default", opts=opts)
+    deploy_migration(pulumi.ResourceOptions(parent=chart))
+login = shop.credentials("test", clusters["west"])
+pulumi.export("test", login)
+for user in LATE_USERS:
+    pulumi.export(user, login.apply(lambda _, user=user: shop.credentials(user, clusters["west"])))
 """
 LOST = {"primary": "west", "standby[0]": "east", "epoch": 2, "lost[0]": "east"}
 WARNING = "resource_options()"
@@ -57,7 +65,7 @@ class Platform:
     def __init__(self, lab, site, **values):
         self.lab, self.site, self.stack = lab, site, OwnStack(site, "shop")
         defaults = {"USER": "worker", "IS_PREPARED": True, "APPLICATIONS": {}, "HAS_GROUP": False}
-        self.values = {"REGIONS": REGIONS, **defaults, **values}
+        self.values = {"REGIONS": REGIONS, "CHART": "", "LATE_USERS": [], **defaults, **values}
         site.environment["PULUMI_SKIP_CHECKPOINTS"] = "true"  # faster, and no update is killed
         self.set_roles({"primary": "east", "standby[0]": "west"})
 
@@ -90,6 +98,16 @@ class Platform:
         own = ("orders-", "login-", "publisher-")
         return {
             item["metadata"]["uid"] for item in items if item["metadata"]["name"].startswith(own)
+        }
+
+    def list_database_uids(self):
+        """Returns those of the chart's objects, of the migration, and of each pod that a Job has run."""
+        kinds = "persistentvolumeclaims,jobs,deployments,pods"
+        listed = self.site.kubectl("east", "get", kinds, "-o", "json", namespace="default")
+        return {
+            (item["kind"], item["metadata"]["name"]): item["metadata"]["uid"]
+            for item in json.loads(listed)["items"]
+            if item["kind"] != "Pod" or "job-name" in item["metadata"]["labels"]
         }
 
     def has_expired(self, region):
@@ -130,7 +148,11 @@ def test_expired_certificates_an_undeployed_user_and_a_broken_application_fail_n
     start_site,
 ):
     platform = Platform(*start_site(*REGIONS), HAS_GROUP=True)
+    platform.edit(CHART=application.write_chart(platform.site.directory))
     platform.deploy()
+    database = platform.list_database_uids()
+    kinds = sorted(kind for kind, _ in database)
+    assert kinds == ["Deployment", "Job", "Job", "PersistentVolumeClaim", "Pod", "Pod"]
     deployments = platform.list_own_uids("east", "deployments")
     assert all(delete_finished_jobs(platform.site, region) for region in REGIONS)
     platform.stack.pulumi("preview", "--refresh", "--expect-no-changes", *NO_JOBS)
@@ -146,13 +168,16 @@ def test_expired_certificates_an_undeployed_user_and_a_broken_application_fail_n
     poll_until(lambda: platform.has_expired("west"))
 
     platform.lab.cut("east")
-    platform.edit(USER="other", APPLICATIONS={})
+    platform.edit(USER="other", LATE_USERS=["late"], APPLICATIONS={})
     platform.set_roles(LOST)
+    platform.stack.pulumi("preview")
     assert "west has opened" in platform.stack.up()
     platform.await_publishing("west")
+    publish(platform.stack.read_outputs()["late"], "west", "", application.QUEUE, {"late"})
 
     platform.bring_back("east")
     assert platform.list_own_uids("east", "deployments") == deployments
+    assert platform.list_database_uids() == database
     assert "other" in platform.site.kubectl(
         "east", "get", "configmap", "note", "-o", "json", namespace="default"
     )
