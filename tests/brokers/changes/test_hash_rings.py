@@ -90,6 +90,19 @@ def test_an_upgrade_moves_no_key_of_a_sound_ring(broker):
     assert read_ring(broker, "shop", "shards") == ["b", "a"]
 
 
+def test_a_revert_that_deletes_the_twins_takes_no_queue_off_the_ring(broker):
+    with use_job_of(broker, UNBINDING_RELEASE):
+        deploy_ring(broker, "components", a=1, b=1)
+    deploy_ring(broker, "components", a=1, b=1)
+    assert len(broker.get("exchanges", "shop", "shards", "bindings", "source")) == 4
+    with use_job_of(broker, UNBINDING_RELEASE):
+        deploy_ring(broker, "components", a=1, b=1)
+    assert len(broker.get("exchanges", "shop", "shards", "bindings", "source")) == 2
+    assert read_ring(broker, "shop", "shards") == ["a", "b"]
+    publish_keys(broker, range(100))
+    assert count_messages(broker, "ab") == 100
+
+
 def test_each_first_deployment_gives_a_key_the_same_queue(broker):
     deploy_ring(broker, "components", **dict.fromkeys("fedcba", 1))
     assert read_ring(broker, "shop", "shards") == list("abcdef")
