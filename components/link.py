@@ -38,6 +38,7 @@ from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
 from warren.components.regions.region import RegionResources
 from warren.components.roles.agent import build_agent_configuration
+from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.models.arguments import FederationLinkArguments, ShovelLinkArguments
 from warren.components.settings.models.dr import Dr
@@ -45,7 +46,9 @@ from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY, enumerate_links
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.link_losses import describe_link_losses
+from warren.components.settings.rules.load_balancers import list_obstacle_warnings
 from warren.components.settings.validation.model import Loc, Model
+from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.inputs import as_input
 from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.sdk_internals import list_children
@@ -66,6 +69,13 @@ _KEY_NAMES = {
     "dr.replicate": "the replication",
 }
 """What messages say in place of the stack file's keys."""
+
+
+def _warn_of_obstacles(parser: StackArguments, settings: Settings) -> None:
+    names = {f"regions.{region}.broker.": f"{region}." for region in settings.regions}
+    with use_wording(Wording(parser.component, names)):
+        for text in list_obstacle_warnings(settings):
+            pulumi.log.warn(f"{parser.component}({parser.name!r}): {text}")
 
 
 class Link(pulumi.ComponentResource):
@@ -245,7 +255,9 @@ class Link(pulumi.ComponentResource):
         ]
         parser = replace(parser, unreported=[*parser.unreported, *counted])
         settings = replace(parser, others=others, names=names | _KEY_NAMES).parse(arguments)
-        return [link for at, link in enumerate_links(settings.links) if at == number]
+        links = [link for at, link in enumerate_links(settings.links) if at == number]
+        _warn_of_obstacles(parser, settings.model_copy(update={"links": links}))
+        return links
 
     def _tell_primary(self, name: str, revision: Mapping[str, Any]) -> None:
         """Gives the primary the revision of a link from a lost member, which hears it there later."""

@@ -116,18 +116,21 @@ def check_admission(pair: LinkPair, parser: StackArguments) -> pulumi.Output[obj
         owner = f"the estate's region {source.region}"
 
     def check(allowed: Sequence[str], egress: Sequence[str], network: Sequence[str]) -> None:
-        kind, missing = "egress", list_uncovered_ranges(egress, allowed)
+        uncovered = list_uncovered_ranges(egress, allowed)
+        kind, missing = "egress", uncovered
         if network:
             # The target's nodes may use only a part of its network.
             kind, missing = "network", [] if has_overlap(network, allowed) else network
-        parser.refuse(
-            (
-                "source",
-                f"{source.region} does not let in {cidr}, the {kind} of {target.region}; add that range "
-                f"to the allowed_sources of {owner}",
-            )
+        texts = [
+            f"{source.region} does not let in {cidr}, the {kind} of {target.region}; add that range "
+            f"to the allowed_sources of {owner}"
             for cidr in missing
-        )
+        ]
+        if uncovered:
+            parser.refuse(("source", text) for text in texts)
+        # The target may arrive from its egress, if the advertised host leads through a firewall.
+        for text in texts:
+            pulumi.log.warn(f"{parser.component}({parser.name!r}): source: {text}")
 
     ranges = (list(source.admitted), list(target.cloud.egress), network)
     return pulumi.Output.from_input(apply_inputs(check, *ranges))

@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 
 import pulumi
 
+from warren.components.hold.outage import get_outage
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.models.region import RegionBase
@@ -62,9 +63,15 @@ class Firewall:
             with use_wording(self._parser.wording):
                 return [text for _, text in validate_firewall(settings, region, more)]
 
-        self._parser.refuse(("allowed_sources", text) for text in list_problems(len(added)))
+        excess = list_problems(len(added))
+        # Up to 0.9.0 a region did not admit its peers' private networks, and no new rule stops a failover.
+        if not get_outage().lost:
+            self._parser.refuse(("allowed_sources", text) for text in excess)
+        for text in excess:
+            pulumi.log.warn(f"RabbitMQCluster({region!r}): allowed_sources: {text}")
         own = regions[region].count_own_sources()
-        for text in (problems := list_problems(len(added) + own)):
+        problems = list_problems(len(added) + own)
+        for text in () if excess else problems:
             pulumi.log.warn(
                 f"The pods beside {region} can't connect by its load balancer or the global name. With their "
                 f"NAT addresses, {text}"

@@ -20,6 +20,7 @@ from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.clouds.hosted import HostedRegion
 from warren.components.settings.models.clouds.load_balancer import is_public_load_balancer
 from warren.components.settings.rules.ranges import list_public_ports
+from warren.components.settings.validation.model import format_warnings
 from warren.components.shared.argument_names import use_wording
 from warren.components.shared.context import Context
 from warren.components.state.deployed import get_known_state, read_broker_part
@@ -145,6 +146,9 @@ class Hosting:
         except ArgumentError as error:
             yield from (line.strip() for line in str(error).splitlines()[1:])
         else:
+            with use_wording(self.parser.wording):
+                misread = list(format_warnings((), spec.find_misread_load_balancer()))
+            yield from misread
             if spec.broker.placement != self._given.broker.placement:
                 yield f"placement.tolerations: the brokers can't run on the nodes of {host.title}. {remedy}"
 

@@ -181,6 +181,10 @@ class RegionBase(Model):
         """Returns whether the stack creates the region's network, which it joins with no other."""
         return False
 
+    def find_misread_load_balancer(self) -> Iterator[Finding]:
+        """Reports a load balancer that the cloud makes public or internal against its annotations."""
+        yield from ()
+
     def find_internal_obstacle(self, peer: RegionBase) -> str | None:
         """Returns why the cloud keeps a peer in a joined network from an internal load balancer here, with
         the remedy; None if it does not."""

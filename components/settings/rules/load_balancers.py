@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from warren.components.settings.models.broker.annotations import (
     AWS_CERTIFICATE,
@@ -14,57 +14,75 @@ from warren.components.settings.models.clouds.load_balancer import (
 )
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules.private_networks import is_reached_privately
-from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.model import Finding, format_warnings
 from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
-def find_ignored_annotations(settings: Settings) -> Iterator[Finding]:
-    """Reports annotations that ask for an internal load balancer, and would not get one."""
+def list_annotation_warnings(settings: Settings) -> Iterator[str]:
+    """Yields warnings of load balancers that are not as internal as their annotations say."""
     for name, region in settings.regions.items():
         service = region.broker.service
         if service.type != "LoadBalancer":
             continue
+        yield from format_warnings(("regions", name), region.find_misread_load_balancer())
         for key, value in find_misspelt_annotations(service.annotations):
             yield (
-                ("regions", name, "broker", "service", "annotations", key),
-                f'makes the load balancer internal only in this spelling: write "{value}"',
+                f"{name_key('regions', name, 'broker.service.annotations', key)}: makes the load balancer "
+                f'internal only in this spelling: write "{value}"'
             )
 
 
 def find_unusable_load_balancers(settings: Settings) -> Iterator[Finding]:
     """Reports load balancers through which a linked region can't connect, each once."""
-    pairs = {(link.from_, link.to) for link in settings.links}
-    for name, region in settings.regions.items():
-        service = region.broker.service
-        peers = [peer for peer in settings.regions if (name, peer) in pairs]
-        if not peers or service.type != "LoadBalancer":
-            continue
-        loc = ("regions", name, "broker", "service", "annotations")
+    for name, peers in _list_connecting_regions(settings):
+        region = settings.regions[name]
         # With `advertise`, links may take a way that only the stack's owner knows.
-        if region.advertise is None and has_reencrypted_amqps(service):
+        if region.advertise is not None:
+            continue
+        service = region.broker.service
+        loc = ("regions", name, "broker", "service", "annotations")
+        if has_reencrypted_amqps(service):
             yield (
                 (*loc, AWS_CERTIFICATE),
                 f"makes the load balancer end TLS, and the links of '{peers[0]}' log in by their "
                 "certificate; remove it. To show clients a certificate of your own, write "
                 f"{name_key('broker.certificate')}",
             )
-        elif has_private_address(service.annotations) and is_reached_privately(region):
-            obstacles = (_find_internal_obstacle(settings, name, peer) for peer in peers)
-            if why := next(filter(None, obstacles), None):
-                yield loc, why
+        elif why := _find_internal_obstacle(settings, name, peers):
+            yield loc, why
 
 
-def _find_internal_obstacle(settings: Settings, name: str, peer: str) -> str | None:
+def list_obstacle_warnings(settings: Settings) -> Iterator[str]:
+    """Yields warnings of internal load balancers that a linked region can't reach by the advertised host."""
+    for name, peers in _list_connecting_regions(settings):
+        region = settings.regions[name]
+        is_advertised = region.advertise is not None and is_reached_privately(region)
+        if is_advertised and (why := _find_internal_obstacle(settings, name, peers)):
+            yield f"{name_key('regions', name, 'broker.service.annotations')}: {why}"
+
+
+def _list_connecting_regions(settings: Settings) -> Iterator[tuple[str, list[str]]]:
+    """Yields each region with a load balancer that others connect to, with those."""
+    pairs = {(link.from_, link.to) for link in settings.links}
+    for name, region in settings.regions.items():
+        peers = [peer for peer in settings.regions if (name, peer) in pairs]
+        if peers and region.broker.service.type == "LoadBalancer":
+            yield name, peers
+
+
+def _find_internal_obstacle(settings: Settings, name: str, peers: Sequence[str]) -> str | None:
     regions = settings.regions
-    start = f"make the load balancer internal, and region '{peer}' connects to it, but"
-    new = next((key for key in (name, peer) if regions[key].has_new_network()), None)
-    if new and regions[name].advertise is None:
-        place = "under network.existing" if is_stack_shaped() else "as the clusters' subnets"
-        return (
-            f"{start} warren creates the network of '{new}' and joins it with no other. Keep the load "
-            "balancer public and limit it by allowed_sources, or write joined networks "
-            f"{place}. If you have joined them yourself, write its address or a name of yours for it as "
-            f"{name_key('regions', name, 'advertise.host')}"
-        )
-    why = regions[name].find_internal_obstacle(regions[peer])
-    return why and f"{start} {why}"
+    for peer in peers if has_private_address(regions[name].broker.service.annotations) else ():
+        start = f"make the load balancer internal, and region '{peer}' connects to it, but"
+        new = next((key for key in (name, peer) if regions[key].has_new_network()), None)
+        if new and regions[name].advertise is None:
+            place = "under network.existing" if is_stack_shaped() else "as the clusters' subnets"
+            return (
+                f"{start} warren creates the network of '{new}' and joins it with no other. Keep the load "
+                "balancer public and limit it by allowed_sources, or write joined networks "
+                f"{place}. If you have joined them yourself, write its address or a name of yours for it "
+                f"as {name_key('regions', name, 'advertise.host')}"
+            )
+        if why := regions[name].find_internal_obstacle(regions[peer]):
+            return f"{start} {why}"
+    return None

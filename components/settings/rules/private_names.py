@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from warren.components.settings.models.clouds.load_balancer import (
+    find_misspelt_annotations,
     is_internal_load_balancer,
 )
+from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules.private_networks import (
     is_reached_privately,
@@ -20,15 +22,19 @@ def is_private_stack(settings: Settings) -> bool:
 
     A controller's default does not count, since the cluster's owner may have changed that default.
     """
-    regions = [settings.regions[name] for name in settings.dr.candidates]
-    return all(
-        is_reached_privately(region)
-        and (
-            read_advertised_address(region)
-            or is_internal_load_balancer(region.broker.service.annotations)
-        )
-        for region in regions
+    return all(_is_unchecked(settings.regions[name]) for name in settings.dr.candidates)
+
+
+def _is_unchecked(region: RegionBase) -> bool:
+    service = region.broker.service
+    is_internal = is_internal_load_balancer(service.annotations)
+    is_misread = any(find_misspelt_annotations(service.annotations)) or any(
+        region.find_misread_load_balancer()
     )
+    # Releases deploy no checks for such a region, so a failover's update has to move its name.
+    if is_misread and region.advertise is None:
+        return is_internal
+    return is_reached_privately(region) and bool(is_internal or read_advertised_address(region))
 
 
 def list_private_name_warnings(settings: Settings) -> Iterator[str]:

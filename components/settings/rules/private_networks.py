@@ -11,7 +11,6 @@ from collections.abc import Collection, Iterator, Sequence
 from warren.components.settings.models.clouds.load_balancer import has_private_address
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
-from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.open_ranges import has_overlap, list_uncovered_ranges
 from warren.components.shared.argument_names import name_key
 from warren.components.shared.pending import Pending
@@ -34,7 +33,11 @@ def is_reached_privately(region: RegionBase) -> bool:
     if address := read_advertised_address(region):
         return has_overlap([address], _PRIVATE_RANGES)
     service = region.broker.service
-    return service.type == "LoadBalancer" and has_private_address(service.annotations)
+    return (
+        service.type == "LoadBalancer"
+        and has_private_address(service.annotations)
+        and not any(region.find_misread_load_balancer())
+    )
 
 
 def count_private_sources(region: RegionBase, peers: Sequence[RegionBase]) -> int:
@@ -45,35 +48,35 @@ def count_private_sources(region: RegionBase, peers: Sequence[RegionBase]) -> in
     return len(list_uncovered_ranges(networks, region.broker.service.allowed_sources))
 
 
-def find_shut_out_regions(settings: Settings) -> Iterator[Finding]:
-    """Reports a private region that admits no address of a linked region's existing network."""
-    for name, peer in _list_peers_with_public_egress(settings):
-        networks = list(settings.regions[peer].existing_ranges().values())
-        allowed = settings.regions[name].broker.service.allowed_sources
-        is_known = not any(isinstance(cidr, Pending) for cidr in (*networks, *allowed))
-        admitted = [*allowed, *settings.regions[peer].list_given_egress()]
-        if networks and is_known and not has_overlap(networks, admitted):
-            yield (
-                ("regions", name, "broker", "service", "allowed_sources"),
-                f"region '{peer}' connects to the private address of '{name}' from {' and '.join(networks)}, "
-                f"and its egress has only public addresses; add {' and '.join(networks)} here, or to "
-                f"{name_key('regions', peer, 'network.existing.egress')}",
-            )
-
-
 def list_public_egress_warnings(
     settings: Settings, regions: Collection[str] | None = None
 ) -> Iterator[str]:
-    """Yields warnings of private regions that may shut out a linked region whose network is unknown.
+    """Yields warnings of private regions that may shut out a linked region.
+
+    These are no errors, since a gateway on the way may give the connections an admitted address.
 
     Args:
         regions: the private regions to judge; all by default.
     """
     for name, peer in _list_peers_with_public_egress(settings):
-        if (regions is None or name in regions) and not settings.regions[peer].existing_ranges():
+        if regions is not None and name not in regions:
+            continue
+        networks = list(settings.regions[peer].existing_ranges().values())
+        allowed = settings.regions[name].broker.service.allowed_sources
+        is_known = not any(isinstance(cidr, Pending) for cidr in (*networks, *allowed))
+        admitted = [*allowed, *settings.regions[peer].list_given_egress()]
+        if not networks:
             yield (
                 f"'{peer}' connects to the private address of '{name}', so not from the public addresses in "
                 f"its egress. Add the range of its nodes and pods to the egress of '{peer}'"
+            )
+        elif is_known and not has_overlap(networks, admitted):
+            ranges = " and ".join(networks)
+            yield (
+                f"{name_key('regions', name, 'broker.service.allowed_sources')}: region '{peer}' connects to "
+                f"the private address of '{name}' from {ranges}, and its egress has only public addresses. "
+                f"Unless a gateway on the way translates addresses, add {ranges} here, or to "
+                f"{name_key('regions', peer, 'network.existing.egress')}"
             )
 
 

@@ -17,6 +17,7 @@ from warren.components.settings.validation.model import (
     Finding,
     Loc,
     format_key_path,
+    format_warnings,
     prefix_findings,
 )
 from warren.components.settings.validation.open_ranges import has_overlap
@@ -97,10 +98,22 @@ def find_open_load_balancers(settings: Settings) -> Iterator[Finding]:
 
 
 def validate_source_range_counts(settings: Settings) -> Iterator[Finding]:
-    """Reports regions with more source ranges than their cloud supports."""
+    """Reports regions with more source ranges than their cloud supports.
+
+    Up to 0.9.0 a region did not admit its peers' private networks, so those stop no failover.
+    """
     for name, region in settings.regions.items():
         if region.broker.service.type == "LoadBalancer":
-            yield from prefix_findings(("regions", name), validate_firewall(settings, name))
+            peers = _list_linked_regions(settings, name) if settings.dr.lost else []
+            findings = validate_firewall(settings, name, -count_private_sources(region, peers))
+            yield from prefix_findings(("regions", name), findings)
+
+
+def list_source_count_warnings(settings: Settings) -> Iterator[str]:
+    """Yields what `validate_source_range_counts` lets pass while a region is lost."""
+    for name, region in settings.regions.items():
+        if settings.dr.lost and region.broker.service.type == "LoadBalancer":
+            yield from format_warnings(("regions", name), validate_firewall(settings, name))
 
 
 def can_allow_own_sources(settings: Settings, name: str) -> bool:

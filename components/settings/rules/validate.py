@@ -40,10 +40,7 @@ from warren.components.settings.rules.converted_queues import validate_conversio
 from warren.components.settings.rules.copies_hooks import Rule, import_copies_settings
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
-from warren.components.settings.rules.load_balancers import (
-    find_ignored_annotations,
-    find_unusable_load_balancers,
-)
+from warren.components.settings.rules.load_balancers import find_unusable_load_balancers
 from warren.components.settings.rules.monitoring import validate_remote_write
 from warren.components.settings.rules.primary_links import (
     has_primary_end,
@@ -51,7 +48,6 @@ from warren.components.settings.rules.primary_links import (
     validate_primary_links,
 )
 from warren.components.settings.rules.private_names import is_private_stack
-from warren.components.settings.rules.private_networks import find_shut_out_regions
 from warren.components.settings.rules.replication import (
     add_default_replication,
     has_federation_policy_in_standby,
@@ -213,9 +209,7 @@ _RULES_OF_ALL_LINKS: tuple[Rule, ...] = (
     topology.validate_queue_limits,
     ranges.validate_source_range_counts,
     ranges.find_open_load_balancers,
-    find_ignored_annotations,
     find_unusable_load_balancers,
-    find_shut_out_regions,
     dns_names.validate_zone_labels,
     dns_names.validate_name_server_load_balancers,
     dns_names.validate_advertised_addresses,

@@ -22,13 +22,20 @@ from warren.components.settings.rules.link_losses import (
     list_link_loss_warnings,
     list_local_shovel_warnings,
 )
+from warren.components.settings.rules.load_balancers import (
+    list_annotation_warnings,
+    list_obstacle_warnings,
+)
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.monitoring import list_monitoring_warnings
 from warren.components.settings.rules.primary_links import list_failover_warnings
 from warren.components.settings.rules.private_names import list_private_name_warnings
 from warren.components.settings.rules.private_networks import list_public_egress_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
-from warren.components.settings.rules.ranges import list_own_source_warnings
+from warren.components.settings.rules.ranges import (
+    list_own_source_warnings,
+    list_source_count_warnings,
+)
 from warren.components.settings.rules.restrictions import (
     list_restriction_warnings,
     list_user_warnings,
@@ -69,7 +76,10 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_external_warnings(settings),
         *list_name_server_warnings(settings),
         *list_private_name_warnings(settings),
+        *list_annotation_warnings(settings),
+        *list_obstacle_warnings(settings),
         *list_public_egress_warnings(settings),
+        *list_source_count_warnings(settings),
         *list_own_source_warnings(settings),
         *list_restriction_warnings(settings),
         *list_user_warnings(settings.topology.users),

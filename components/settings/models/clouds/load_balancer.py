@@ -28,8 +28,14 @@ def is_public_load_balancer(service: Service) -> bool:
 
 
 def is_internal_load_balancer(annotations: Mapping[str, str]) -> bool:
+    """Returns whether annotations ask for an internal load balancer, in any case of letters.
+
+    With a misspelt one, releases reserve no address. Reserving one now would move a running load balancer.
+    """
     return any(
-        annotations[key] in values if values else annotations[key] not in ("", "false")
+        annotations[key].lower() in map(str.lower, values)
+        if values
+        else annotations[key] not in ("", "false")
         for item in _list_facts()
         for key, values in item.internal.items()
         if key in annotations
@@ -49,7 +55,9 @@ def has_private_address(annotations: Mapping[str, str]) -> bool:
     """Returns whether a load balancer is internal, also by the default of the controller that serves it."""
     answers = (item.is_private(annotations) for item in _list_facts())
     answer = next((answer for answer in answers if answer is not None), None)
-    return is_internal_load_balancer(annotations) if answer is None else answer
+    misspelt = dict(find_misspelt_annotations(annotations))
+    read = {key: value for key, value in annotations.items() if key not in misspelt}
+    return is_internal_load_balancer(read) if answer is None else answer
 
 
 def list_replacing_changes(old: Mapping[str, str], new: Mapping[str, str]) -> list[str]:

@@ -81,21 +81,20 @@ def create_brokers(cloud, name, **arguments):
     kubernetes = importlib.import_module(f"warren.components.{cloud}").Cluster(
         name, **place | PLACES[cloud][name], network={"cidr": NETWORKS[name]}
     )
+    defaults = {"allowed_sources": [APPLICATIONS], "service": describe_service(cloud)}
     return mq.RabbitMQCluster(
         name,
         kubernetes=kubernetes,
         domain="mq.example.com",
-        allowed_sources=[APPLICATIONS],
-        service=describe_service(cloud),
         advertise=advertise(cloud, name),
-        **arguments,
+        **defaults | arguments,
     )
 
 
-def build_components(cloud, roles):
+def build_components(cloud, roles, **arguments):
     dr = mq.Failover(**roles)
     ca = mq.CertificateAuthority("ca")
     for name in NETWORKS:
-        create_brokers(cloud, name, failover=dr, authority=ca)
+        create_brokers(cloud, name, failover=dr, authority=ca, **arguments)
     module = importlib.import_module(f"warren.components.{cloud}")
     module.Dns("names", failover=dr, **describe_zone(cloud))

@@ -1,11 +1,12 @@
-"""Two regions behind internal load balancers, after the remedies that warren's refusals name."""
+"""Two regions behind internal load balancers, after the remedies that warren's messages name."""
 
 import pulumi
 import pytest
 from pulumi_kubernetes import Provider
 
 import warren.components as mq
-from tests.support.cloud_regions import CLOUDS, OPERATORS, errors, region
+from tests.support.cloud_regions import CLOUDS, OPERATORS, region
+from tests.support.outside_links import deploy_by_release
 from tests.unit.components.clouds.private_stacks import (
     APPLICATIONS,
     EAST,
@@ -20,8 +21,10 @@ from tests.unit.components.clouds.private_stacks import (
     describe_stack,
     find_served_region,
 )
+from tests.unit.components.guards import failovers
 from tests.unit.components.guards.updates import Update
 from warren import testing
+from warren.components import aws
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.rules.client_failover import compute_client_failover
@@ -82,15 +85,54 @@ def test_peered_network_counts_against_the_security_groups_rules():
     assert count_room(APPLICATIONS) == count_room("10.0.0.0/8") - 1
 
 
-def test_advertised_address_on_google_still_needs_global_access():
-    stack = describe_stack("gcp", WEST, service={"annotations": INTERNAL["gcp"]})
-    assert "only clients in us-east1 reach it" in errors(stack)
+def describe_full_security_group(roles):
+    """Returns a stack whose security groups have room for all ranges but the peer's network."""
+    stack = describe_stack("aws", roles)
+    room = sum(not any(validate_firewall(parse(stack), "east", more)) for more in range(60))
+    stack["broker"]["service"]["allowed_sources"] += [f"10.98.{2 * n}.0/24" for n in range(room)]
+    return stack
 
 
-def link_clusters(source, ca):
-    west = create_brokers("aws", "west", authority=ca)
+@pytest.mark.parametrize("form", ["stack file", "components"])
+def test_peered_network_beyond_the_quota_is_refused_but_stops_no_failover(form, caplog):
+    def run(roles):
+        stack = describe_full_security_group(roles)
+        if form == "stack file":
+            return list_warnings(parse(stack))
+        allowed = stack["broker"]["service"]["allowed_sources"]
+        testing.run_program(lambda: build_components("aws", roles, allowed_sources=allowed))
+        return caplog.messages
+
+    with pytest.raises(Exception, match="Merge ranges"):
+        run(EAST)
+    assert "Merge ranges" in str(run(EAST | {"lost": ["west"]}))
+
+
+@pytest.mark.parametrize("form", ["stack file", "Failover", "link"])
+def test_advertised_address_on_google_without_global_access_gets_a_warning(form, caplog):
+    service = {"annotations": INTERNAL["gcp"]}
+    programs = {
+        "stack file": lambda: pulumi.log.warn(
+            str(list_warnings(parse(describe_stack("gcp", WEST, service=service))))
+        ),
+        "Failover": lambda: build_components("gcp", WEST, service=service),
+        "link": lambda: link_clusters(
+            create_brokers(
+                "gcp", "east", authority=(ca := mq.CertificateAuthority("ca")), service=service
+            ),
+            ca,
+            "gcp",
+        ),
+    }
+    testing.run_program(programs[form])
+    assert caplog.text.count("only clients in us-east1 reach it") == 1
+
+
+def link_clusters(source, ca, cloud="aws"):
+    west = create_brokers(cloud, "west", authority=ca)
     shop = mq.VirtualHost("shop", clusters=[source, west], exchanges={"orders": {"type": "topic"}})
     mq.FederationLink("orders", source=source, target=west, vhost=shop, exchanges="^orders$")
+    return west
 
 
 def test_private_source_of_a_link_admits_the_targets_network():
@@ -101,17 +143,17 @@ def test_private_source_of_a_link_admits_the_targets_network():
     assert NETWORKS["west"] in list_admitted(testing.run_program(program), "east")
 
 
-def test_private_source_on_another_cluster_has_to_allow_the_targets_network():
-    def program(allowed):
+def test_private_source_on_another_cluster_has_to_allow_the_targets_network(caplog):
+    def program(*allowed):
         ca = mq.CertificateAuthority("ca")
         source = mq.RabbitMQCluster(
             "east",
             authority=ca,
-            allowed_sources=[allowed],
+            allowed_sources=list(allowed),
             advertise={"host": "10.10.0.9"},
             opts=pulumi.ResourceOptions(provider=Provider("east", context="east")),
         )
-        link_clusters(source, ca)
+        pulumi.export("egress", link_clusters(source, ca).peer["egress"])
 
     with pytest.raises(
         mq.ArgumentError, match=r"does not let in 10\.20\.0\.0/16, the network of west"
@@ -119,6 +161,12 @@ def test_private_source_on_another_cluster_has_to_allow_the_targets_network():
         testing.run_program(lambda: program(APPLICATIONS))
     stack = testing.run_program(lambda: program(NETWORKS["west"]))
     assert NETWORKS["west"] in list_admitted(stack, "east")
+    assert "does not let in" not in caplog.text
+
+    # The target's NAT addresses are enough for 0.9.0, and for a way through a firewall.
+    addresses = [cidr for cidr in stack.outputs["egress"] if cidr != NETWORKS["west"]]
+    testing.run_program(lambda: program(*addresses))
+    assert "does not let in 10.20.0.0/16, the network of west" in caplog.text
 
 
 def test_record_for_another_stack_has_the_private_network():
@@ -140,8 +188,8 @@ def describe_existing_networks(egress):
     return stack
 
 
-def test_existing_network_with_only_public_egress_is_refused_until_its_range_is_added():
-    text = errors(describe_existing_networks(lambda name: [OPERATORS]))
+def test_existing_network_with_only_public_egress_gets_a_warning_until_its_range_is_added():
+    text = str(list_warnings(parse(describe_existing_networks(lambda name: [OPERATORS]))))
     assert "add 10.20.0.0/16 here, or to regions.west.network.existing.egress" in text
     settings = parse(describe_existing_networks(lambda name: [OPERATORS, NETWORKS[name]]))
     assert "private address" not in str(list_warnings(settings))
@@ -171,3 +219,39 @@ def test_cluster_with_only_public_egress_gets_a_warning(egress, warns, caplog):
 
     testing.run_program(program)
     assert (text in caplog.text) == warns
+
+
+_SCHEME = "service.beta.kubernetes.io/aws-load-balancer-scheme"
+
+
+@pytest.mark.parametrize("value", ["internal", "Internal"])
+def test_load_balancer_that_stays_public_is_not_called_private_and_keeps_its_name_unchecked(value):
+    stack = describe_existing_networks(lambda name: [OPERATORS])
+    stack["broker"]["service"]["annotations"] = {_SCHEME: value}
+    settings = parse(stack)
+    assert "private address" not in str(list_warnings(settings))
+    assert settings.naming.is_moved_by_updates()
+
+
+def test_stack_of_a_release_with_a_misspelt_annotation_fails_over():
+    service = {"annotations": dict.fromkeys(INTERNAL["azure"], "True")}
+    deployed = deploy_by_release(
+        "e981d171", failovers.write_program(failovers.FIRST, service=service)
+    )
+    update = deployed.prepare_next().run(failovers.write_program(failovers.LOST, service=service))
+    assert "west has opened" in update.read_summary()
+    assert 'only in this spelling: write "true"' in str(update.warnings)
+
+
+def test_brokers_with_only_the_provider_of_an_eks_cluster_are_warned_of_an_ignored_scheme(caplog):
+    def program():
+        place = {key: value for key, value in region("aws").items() if key != "cloud"}
+        mq.RabbitMQCluster(
+            "east",
+            allowed_sources=[APPLICATIONS],
+            service={"annotations": {_SCHEME: "internal"}},
+            opts=pulumi.ResourceOptions(provider=aws.Cluster("east", **place).provider),
+        )
+
+    testing.run_program(program)
+    assert f"service.annotations.{_SCHEME}: the controller in EKS does not read it" in caplog.text

@@ -32,6 +32,10 @@ def link(here, there):
     return values(regions, links=links, topology=topology, dr={"primary": "here"})
 
 
+def read_warnings(stack):
+    return "\n".join(list_warnings(parse(stack)))
+
+
 def test_proxy_protocol_of_all_regions_is_refused_once():
     (_, line) = errors(read_sample("proxy-protocol")).splitlines()
     assert f"broker.service.annotations.{AWS}proxy-protocol: makes the load balancer send" in line
@@ -125,12 +129,13 @@ def test_an_internal_load_balancer_on_google_needs_global_access_for_another_reg
     assert len(parse(link(annotate(here, INTERNAL["gcp"] | access), there)).links) == 1
 
 
-def test_scheme_that_the_controller_in_eks_ignores_is_refused():
+def test_scheme_that_the_controller_in_eks_ignores_gets_a_warning():
     scheme = {f"{AWS}scheme": "internal"}
-    text = errors(values({"here": annotate(region("aws"), scheme)}))
-    assert f'would create a public load balancer; write {AWS}internal: "true"' in text
+    text = read_warnings(values({"here": annotate(region("aws"), scheme)}))
+    assert f'creates a public load balancer; write {AWS}internal: "true"' in text
     for remedy in (INTERNAL["aws"], {f"{AWS}type": "external"}):
         settings = parse(values({"here": annotate(region("aws"), scheme | remedy)}))
+        assert "does not read it" not in str(list_warnings(settings))
         assert not settings.regions["here"].reserves_addresses()
 
 
@@ -142,14 +147,23 @@ def test_scheme_that_the_controller_in_eks_ignores_is_refused():
         (f"{AWS}scheme", "Internal", "internal"),
     ],
 )
-def test_spelling_that_a_controller_ignores_is_refused(key, given, right):
-    assert f'write "{right}"' in errors(values({"here": annotate(EXISTING, {key: given})}))
-    assert parse(values({"here": annotate(EXISTING, {key: right})})).regions
+def test_spelling_that_a_controller_ignores_gets_a_warning(key, given, right):
+    for value, warns in ((given, True), (right, False)):
+        text = read_warnings(values({"here": annotate(EXISTING, {key: value})}))
+        assert (
+            f'{key}: makes the load balancer internal only in this spelling: write "{right}"'
+            in text
+        ) == warns
 
 
-def test_internal_class_on_google_gets_no_public_address():
+def test_a_misspelt_annotation_gives_a_running_load_balancer_no_other_address():
+    here = annotate(region("azure"), {f"{AZURE}load-balancer-internal": "True"})
+    assert not parse(values({"here": here})).regions["here"].reserves_addresses()
+
+
+def test_internal_class_on_google_without_the_annotation_gets_a_warning():
     service = {"load_balancer_class": "networking.gke.io/l4-regional-internal"}
-    text = errors(values({"here": annotate(region("gcp"), {}, service=service)}))
+    text = read_warnings(values({"here": annotate(region("gcp"), {}, service=service)}))
     assert "add the annotation networking.gke.io/load-balancer-type: Internal" in text
     settings = parse(values({"here": annotate(region("gcp"), INTERNAL["gcp"], service=service)}))
     assert not settings.regions["here"].reserves_addresses()

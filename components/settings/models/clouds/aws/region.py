@@ -259,7 +259,6 @@ class AwsRegion(EksSettings, CloudRegion):
         storage = self.storage
         size = parse_quantity(self.broker.storage) / 2**30
         yield from validate_ebs_volume(storage.type, storage.iops, storage.throughput, size)
-        yield from self._find_ignored_scheme()
         if existing := self.network.existing:
             yield from find_new_network_keys(self, "zones")
             service = self.broker.service
@@ -272,7 +271,7 @@ class AwsRegion(EksSettings, CloudRegion):
                     f"{name_key('broker.service.annotations')}",
                 )
 
-    def _find_ignored_scheme(self) -> Iterator[Finding]:
+    def find_misread_load_balancer(self) -> Iterator[Finding]:
         """The controller in EKS reads only `AWS_INTERNAL` (cloud-provider-aws, `EnsureLoadBalancer`)."""
         service = self.broker.service
         annotations = service.annotations
@@ -285,7 +284,7 @@ class AwsRegion(EksSettings, CloudRegion):
         ):
             yield (
                 ("broker", "service", "annotations", AWS_SCHEME),
-                "the controller in EKS does not read it, and would create a public load balancer; write "
+                "the controller in EKS does not read it, and creates a public load balancer; write "
                 f'{AWS_INTERNAL}: "true"',
             )
 

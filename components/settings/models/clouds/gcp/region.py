@@ -207,11 +207,14 @@ class GcpRegion(GkeSettings, CloudRegion):
                 "the address that warren reserves is of the Premium tier; remove it, or name an address of "
                 "your own in networking.gke.io/load-balancer-ip-addresses",
             )
+
+    def find_misread_load_balancer(self) -> Iterator[Finding]:
+        service = self.broker.service
         is_internal = (service.load_balancer_class or "").startswith(GCP_INTERNAL_CLASS)
         if is_internal and is_public_load_balancer(service):
             yield (
                 ("broker", "service", "load_balancer_class"),
-                "makes the load balancer internal, while warren goes by the annotations, and would treat it "
+                "makes the load balancer internal, while warren goes by the annotations, and treats it "
                 f"as public; add the annotation {GCP_TYPE}: Internal",
             )
 
