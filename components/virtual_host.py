@@ -34,7 +34,6 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
 
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
-        RefusedError: RabbitMQ would ignore a declaration that is not deployed yet.
     """
 
     _ARGUMENTS: ClassVar[type[Model]] = VirtualHostArguments

@@ -115,7 +115,7 @@ class VhostDefinitions:
         )
 
     def check_effects(self) -> None:
-        """Refuses a new declaration that RabbitMQ would ignore, and announces new limits."""
+        """Warns of the declarations that RabbitMQ ignores, and announces new limits."""
         known = {name: region.facts.broker for name, region in self.regions.items()}
         brokers = {name: known.get(name) for name in self.clusters}
         check_vhost_topology(self._identity.name, self.topology, brokers, self._parser.wording)

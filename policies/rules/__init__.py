@@ -2,6 +2,7 @@
 
 from warren.policies.rules import (
     clusters,
+    definitions,
     identity,
     keys,
     links,
@@ -16,6 +17,7 @@ from warren.policies.rules import (
 RULES = (
     *pods.RULES,
     *objects.RULES,
+    *definitions.RULES,
     *services.RULES,
     *storage.RULES,
     *clusters.RULES,

@@ -15,7 +15,7 @@ from warren.policies import pack, secrets_provider
 from warren.policies.pack import build_policies
 from warren.policies.rules import RULES, STACK_RULES
 
-URN = "urn:pulumi:anything::warren::x::x"
+URN = "urn:pulumi:anything::warren::warren:topology:Topology$x::x"
 
 
 @pytest.fixture(scope="module")
@@ -47,6 +47,35 @@ def test_policy_pack_agrees_with_the_rules(analyzer, case):
     assert case.rule not in broken(analyzer, case.type, case.good, case.production)
     for inputs in case.bad:
         assert case.rule in broken(analyzer, case.type, inputs, case.production)
+
+
+def test_a_team_makes_an_advisory_rule_mandatory_by_the_packs_config():
+    (case,) = (case for case in CASES if case.rule == "declarations-in-effect")
+    own = _PolicyAnalyzerServicer("warren", "1", build_policies(), EnforcementLevel.MANDATORY, None)
+    request = analyzer_pb2.AnalyzeRequest(type=case.type, properties=struct(case.bad[0]), urn=URN)
+
+    def read_level():
+        (level,) = (
+            item.enforcementLevel
+            for item in own.Analyze(request, None).diagnostics
+            if item.policyName == case.rule
+        )
+        return level
+
+    assert read_level() == analyzer_pb2.ADVISORY
+    config = {case.rule: analyzer_pb2.PolicyConfig(enforcementLevel=analyzer_pb2.MANDATORY)}
+    own.Configure(analyzer_pb2.ConfigureAnalyzerRequest(policyConfig=config), None)
+    assert read_level() == analyzer_pb2.MANDATORY
+
+
+def test_the_definitions_of_another_broker_do_not_break_the_pack(analyzer):
+    document = {"vhosts": [{"name": "v"}], "queues": [{"name": "without a vhost"}]}
+    inputs = struct({"stringData": {"definitions.json": json.dumps(document)}})
+    request = analyzer_pb2.AnalyzeRequest(
+        type="kubernetes:core/v1:Secret", properties=inputs, urn="urn:pulumi:a::b::x::x"
+    )
+    found = {item.policyName for item in analyzer.Analyze(request, None).diagnostics}
+    assert "declarations-in-effect" not in found
 
 
 def test_unknown_values_are_no_violation_and_no_crash(analyzer: _PolicyAnalyzerServicer) -> None:

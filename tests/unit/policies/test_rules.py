@@ -9,7 +9,7 @@ from warren.policies import RegisteredResource
 from warren.policies.inputs import UNKNOWN
 from warren.policies.rules import RULES
 
-URN = "urn:pulumi:{}::warren::x::x"
+URN = "urn:pulumi:{}::warren::warren:topology:Topology$x::x"
 
 
 def broken(type_, inputs, production=True, secrets=(), stack="prod"):

@@ -23,9 +23,8 @@ from warren.components.settings.rabbitmq.exchange_types import (
     ExchangeType,
     validate_exchange_arguments,
 )
-from warren.components.settings.rabbitmq.patterns import validate_match_time
+from warren.components.settings.rabbitmq.patterns import matches_pattern, validate_match_time
 from warren.components.settings.rabbitmq.policy_selection import (
-    list_matching_policies,
     list_winning_policies,
     merge_arguments,
     merge_operator_policy,
@@ -320,10 +319,12 @@ def _validate_policy_patterns(vhost: Vhost) -> Iterator[Finding]:
         if len(winners) < 2:
             continue
         top = vhost.policies[winners[0]].priority
-        # A tie below a policy that RabbitMQ skips may be deployed, so `rules/ignored/` reports that one.
-        if (
-            vhost.policies[list_matching_policies(vhost.policies, queue.type, name)[0]].priority
-            == top
+        # Releases accept a tie below a policy for another queue type, so `rules/ignored/` warns of that one.
+        if not any(
+            policy.priority > top
+            and policy.apply_to != "exchanges"
+            and matches_pattern(policy.pattern, name)
+            for policy in vhost.policies.values()
         ):
             yield (
                 ("policies", winners[0]),

@@ -1,7 +1,7 @@
 """Finds what a vhost declares, and RabbitMQ accepts and then drops, overrides, downgrades or picks by chance.
 
-These are no errors of the settings, since a deployed stack may have them and must stay updatable.
-`guards/in_effect.py` refuses those that an update would bring, and warns of the others.
+These are no errors of the settings, since releases accept them. `guards/in_effect.py` warns of them, and
+`policies/rules/definitions.py` reports them to teams that want a refusal.
 """
 
 from __future__ import annotations

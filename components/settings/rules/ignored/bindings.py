@@ -46,7 +46,6 @@ def find_ignored_routing(vhost: Vhost, region: str) -> Iterator[Ignored]:
                 f"'{ends[-1]}' is bound to '{binding.exchange}' with the weight {weights[ends]} too, and a "
                 "consistent-hash exchange counts only one binding of each destination; keep one",
                 "second weight",
-                ends,
             )
 
 
@@ -63,7 +62,6 @@ def _find_foreign_arguments(name: str, exchange: Exchange) -> Iterator[Ignored]:
                 ("exchanges", name, "arguments", argument),
                 f"only an exchange of type {kind} reads it; write that type, or remove the argument",
                 "foreign argument",
-                (name, argument),
             )
 
 
@@ -75,7 +73,7 @@ def _find_unread(number: int, binding: Binding, kind: str) -> Iterator[Ignored]:
             f"the {kind} exchange '{binding.exchange}' does not read it, so it selects no messages; remove "
             "it, or bind to a direct or topic exchange",
             "unread",
-            is_refused=False,
+            is_violation=False,
         )
     if kind != "headers" and binding.arguments:
         yield Ignored(
@@ -83,7 +81,7 @@ def _find_unread(number: int, binding: Binding, kind: str) -> Iterator[Ignored]:
             f"the {kind} exchange '{binding.exchange}' does not read them, so they select no messages; "
             "remove them, or bind to a headers exchange",
             "unread",
-            is_refused=False,
+            is_violation=False,
         )
 
 
@@ -97,7 +95,6 @@ def _find_unmatched_headers(number: int, binding: Binding) -> Iterator[Ignored]:
                 f"with x-match: {match}, RabbitMQ compares no header that begins with x-; write x-match: "
                 f"{match}-with-x",
                 "skipped header",
-                (*_identify_ends(binding), name),
             )
     if match.startswith("any") and not headers:
         yield Ignored(
@@ -105,5 +102,4 @@ def _find_unmatched_headers(number: int, binding: Binding) -> Iterator[Ignored]:
             f"with x-match: {match} and no header, the binding matches no message; add a header, or write "
             "x-match: all",
             "no header",
-            _identify_ends(binding),
         )

@@ -15,17 +15,11 @@ class Ignored:
         loc: the key's path within its vhost.
         text: what RabbitMQ does, and the remedy.
         cause: names the rule. Of findings with the same path and cause, one is shown.
-        subject: the objects and keys that tell it from the rule's other findings, also in a deployed vhost.
-        is_refused: whether a new one is refused. It is not if the declaration may serve applications, which
-            declare the same arguments and further queues, or if it does no harm.
+        is_violation: whether the policy pack reports it too. It does not if the declaration may serve
+            applications, which declare the same arguments and further queues, or if it does no harm.
     """
 
     loc: Loc
     text: str
     cause: str
-    subject: tuple[str, ...] = ()
-    is_refused: bool = True
-
-    @property
-    def identity(self) -> tuple[str, ...]:
-        return (self.cause, *self.subject)
+    is_violation: bool = True

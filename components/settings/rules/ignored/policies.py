@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from warren.components.settings.models.topology.exchanges import exchanges_in_use
-from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.settings.models.topology.routing import find_alternate_exchange
+from warren.components.settings.models.topology.vhost import Vhost, compute_queue_settings
 from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES_BY_APPLY_TO
 from warren.components.settings.rabbitmq.policy_selection import (
     EXCHANGE,
@@ -38,8 +39,16 @@ def find_ignored_policies(vhost: Vhost) -> Iterator[Ignored]:
         for name, policy in policies.items():
             yield from _find_useless_keys(section, name, policy)
         for kind, name in objects if policies else ():
-            yield from _find_skipped(section, policies, kind, name)
-            yield from _find_rivals(section, policies, kind, name)
+            in_effect = _list_keys_in_effect(vhost, kind, name)
+            yield from _find_skipped(section, policies, kind, name, in_effect)
+            yield from _find_rivals(section, policies, kind, name, in_effect)
+
+
+def _list_keys_in_effect(vhost: Vhost, kind: str, name: str) -> Collection[str]:
+    """Returns the keys for which an object has a value, from whichever source."""
+    if kind != EXCHANGE:
+        return compute_queue_settings(vhost, name).keys()
+    return ["alternate-exchange"] if find_alternate_exchange(vhost, name) else []
 
 
 def _find_useless_keys(section: str, name: str, policy: PolicyLike) -> Iterator[Ignored]:
@@ -51,34 +60,31 @@ def _find_useless_keys(section: str, name: str, policy: PolicyLike) -> Iterator[
             "no queue type supports all of these keys, so RabbitMQ applies the policy to no queue; "
             f"{_ONE_FOR_EACH_TYPE}",
             "never applied",
-            (section, name),
         )
     if kinds == ("quorum",) and policy.definition.get("overflow") == "reject-publish-dlx":
         yield Ignored(
             (*loc, "overflow"),
-            "quorum queues do not support reject-publish-dlx, and drop their oldest messages instead; "
-            "write reject-publish",
+            "quorum queues do not support reject-publish-dlx, and drop their oldest messages at a length "
+            "limit instead; write reject-publish",
             "overflow",
-            (section, name),
         )
     for key in sorted(policy.definition.keys() & UNUSED_KEYS):
         text = "has no effect in RabbitMQ 4; remove it"
-        yield Ignored((*loc, key), text, "unused", is_refused=False)
+        yield Ignored((*loc, key), text, "unused", is_violation=False)
 
 
-def _find_skipped(section: str, policies: Policies, kind: str, name: str) -> Iterator[Ignored]:
-    """Yields the policies that would give a queue something, but for a key of another queue type."""
+def _find_skipped(
+    section: str, policies: Policies, kind: str, name: str, in_effect: Collection[str]
+) -> Iterator[Ignored]:
+    """Yields the skipped policies that have a key which a queue supports, and gets from nowhere else."""
     selected = select_policy(policies, kind, name)
-    in_effect = policies[selected].definition if selected else {}
     for key in list_matching_policies(policies, kind, name):
         policy = policies[key]
         if selected and policy.priority < policies[selected].priority:
             return
         unsupported = list_unsupported_keys(policy.definition, kind)
         lost = [
-            item
-            for item, value in _select_read_keys(policy.definition, kind).items()
-            if in_effect.get(item) != value
+            item for item in _select_read_keys(policy.definition, kind) if item not in in_effect
         ]
         if unsupported and lost:
             yield Ignored(
@@ -86,11 +92,12 @@ def _find_skipped(section: str, policies: Policies, kind: str, name: str) -> Ite
                 f"RabbitMQ skips the whole policy for {_describe_object(kind, name)}, which does not "
                 f"support {unsupported[0]}, so it gets no {lost[0]} either; {_ONE_FOR_EACH_TYPE}",
                 "never applied",
-                (section, key, kind),
             )
 
 
-def _find_rivals(section: str, policies: Policies, kind: str, name: str) -> Iterator[Ignored]:
+def _find_rivals(
+    section: str, policies: Policies, kind: str, name: str, in_effect: Collection[str]
+) -> Iterator[Ignored]:
     """Yields a tie, or a policy without a key for an object that keeps another one from it."""
     winners = sorted(list_winning_policies(policies, kind, name))
     offers = {
@@ -101,19 +108,17 @@ def _find_rivals(section: str, policies: Policies, kind: str, name: str) -> Iter
         yield Ignored(
             (section, winners[0], "priority"),
             f"{', '.join(winners)} all match {_describe_object(kind, name)} at priority "
-            f"{policies[winners[0]].priority}, and RabbitMQ applies any one of them; merge them, or write "
+            f"{policies[winners[0]].priority}, and only one of them applies; merge them, or write "
             "different priorities",
             "tie",
-            (section, *winners),
         )
     elif winners and not offers[winners[0]]:
-        for hidden in [key for key, keys in offers.items() if keys][:1]:
+        for hidden in [key for key, keys in offers.items() if keys.keys() - in_effect][:1]:
             yield Ignored(
                 (section, winners[0], "apply_to"),
                 f"has no key for {_describe_object(kind, name)}, and keeps '{hidden}' from it, since only "
                 "one policy applies; write the apply_to that its keys are for",
                 "hiding",
-                (section, winners[0], hidden),
             )
 
 

@@ -87,10 +87,10 @@ def find_ignored_queue_keys(vhost: Vhost, broker: Broker | None) -> Iterator[Ign
         for key in sorted(convert_arguments(arguments).keys() & UNUSED_KEYS):
             text = "has no effect in RabbitMQ 4; leave it out of new queues"
             loc = ("queues", queue.name, "arguments", f"x-{key}")
-            yield Ignored(loc, text, "unused", is_refused=False)
+            yield Ignored(loc, text, "unused", is_violation=False)
         if broker is not None:
             for loc, text in _find_beyond_broker(queue, arguments, broker):
-                yield Ignored(loc, text, "broker", is_refused=False)
+                yield Ignored(loc, text, "broker", is_violation=False)
 
 
 def _gather_sources(vhost: Vhost, name: str) -> _Queue:
@@ -100,7 +100,10 @@ def _gather_sources(vhost: Vhost, name: str) -> _Queue:
         _Source("argument", name, convert_arguments(queue.arguments)),
     ]
     if policy := select_policy(vhost.policies, queue.type, name):
-        sources.append(_Source("policy", policy, vhost.policies[policy].definition))
+        # The queue's own policy repeats this one, but for the queue's settings.
+        definition = vhost.policies[policy].definition
+        keys = {key: value for key, value in definition.items() if key not in queue.policy_keys}
+        sources.append(_Source("policy", policy, keys))
     if policy := select_policy(vhost.operator_policies, queue.type, name):
         keys = vhost.operator_policies[policy].definition
         sources.append(_Source("operator policy", policy, keys))
@@ -123,20 +126,19 @@ def _find_overridden(queue: _Queue) -> Iterator[Ignored]:
                 f"'{queue.name}' gets {key} {queue.in_effect[key]} from {rival}, and not {value}; write "
                 "the same value in both places, or a pattern that leaves the queue out",
                 "overridden",
-                (queue.name, key),
-                is_refused=source.kind == "setting",
+                is_violation=source.kind == "setting",
             )
 
 
 def _find_downgraded(queue: _Queue) -> Iterator[Ignored]:
     overflow = queue.in_effect.get("overflow")
-    if (queue.type, overflow) == ("quorum", "reject-publish-dlx"):
+    is_limited = queue.has_key("max-length") or queue.has_key("max-length-bytes")
+    if is_limited and (queue.type, overflow) == ("quorum", "reject-publish-dlx"):
         yield Ignored(
             queue.find_origin("overflow").locate("overflow"),
             f"the quorum queue '{queue.name}' does not support reject-publish-dlx, and drops its oldest "
             "messages instead; write reject-publish, or apply_to: classic_queues",
             "overflow",
-            (queue.name,),
         )
     strategy = "dead-letter-strategy"
     if queue.has_key(strategy) and queue.has_key(_NEEDS[strategy]) and overflow != "reject-publish":
@@ -145,7 +147,6 @@ def _find_downgraded(queue: _Queue) -> Iterator[Ignored]:
             f"RabbitMQ falls back to at-most-once for '{queue.name}', which may lose dead letters, unless "
             "the queue's overflow is reject-publish; write that overflow, or remove this key",
             "at-most-once",
-            (queue.name,),
         )
 
 
@@ -160,8 +161,7 @@ def _find_incomplete(queues: Sequence[_Queue]) -> Iterator[Ignored]:
                     origin.locate(key),
                     f"has no effect on '{queue.name}', which has no {needed}; add that, or remove this key",
                     "incomplete",
-                    (queue.name, key),
-                    is_refused=not origin.is_shared,
+                    is_violation=not origin.is_shared,
                 )
 
 

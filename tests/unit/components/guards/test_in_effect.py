@@ -1,7 +1,8 @@
-"""What RabbitMQ would ignore is refused or warned of, and a limit is announced before it takes effect."""
+"""What RabbitMQ would ignore gets a warning, and a limit is announced before it takes effect."""
 
 import pytest
 
+import warren.components as mq
 from tests.support.outside_links import deploy_by_release
 from tests.support.vhost_programs import (
     FORMS,
@@ -13,8 +14,10 @@ from tests.support.vhost_programs import (
     write_program,
 )
 from tests.unit.components.guards.updates import deploy
+from warren import testing
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
+from warren.policies import RegisteredResource, find_violations
 from warren.values import reveal_secrets
 
 in_both_forms = pytest.mark.parametrize("form", FORMS)
@@ -72,19 +75,89 @@ AT_LEAST_ONCE = LIMITED | {
 
 
 @in_both_forms
-def test_what_rabbitmq_would_ignore_is_refused_with_its_key(form):
-    with pytest.raises(Exception, match="Nothing was changed") as refusal:
-        deploy(write_program(form, LIMITED), write_program(form, AT_LEAST_ONCE))
+def test_what_rabbitmq_would_ignore_is_deployed_with_a_warning_that_names_its_key(form):
+    update = deploy(write_program(form, LIMITED), write_program(form, AT_LEAST_ONCE))
     start = "VirtualHost('shop'): " if form == "components" else "topology.vhosts.shop."
-    assert f"{start}policies.safe.definition.dead-letter-strategy: " in str(refusal.value)
+    assert f"{start}policies.safe.definition.dead-letter-strategy: " in str(update.warnings)
 
 
 @in_both_forms
-def test_a_deployed_one_is_warned_of_and_blocks_no_other_change(form):
-    deployed = deploy_by_release(MERGING_RELEASE, write_program(form, AT_LEAST_ONCE))
-    grown = AT_LEAST_ONCE | {"queues": LIMITED["queues"] | {"new": {}}}
-    update = deployed.prepare_next().run(write_program(form, grown))
-    assert [text for text in update.warnings if "falls back to at-most-once for 'work'" in text]
+def test_the_policy_pack_advises_of_what_rabbitmq_would_ignore(form):
+    update = deploy(write_program(form, LIMITED), write_program(form, AT_LEAST_ONCE))
+    resources = [
+        RegisteredResource(one.urn, one.type, one.name, inputs=reveal_secrets(one.inputs))
+        for one in update.registered.values()
+    ]
+    found = find_violations(resources, production=False)
+    (violation,) = (item for item in found if item.rule == "declarations-in-effect")
+    assert violation.level == "advisory"
+    assert "falls back to at-most-once for 'work'" in violation.message
+
+
+_SAFE = {
+    "dead-letter-exchange": "dlx",
+    "dead-letter-strategy": "at-least-once",
+    "overflow": "reject-publish",
+}
+HARMLESS = {
+    "a ceiling": (
+        {
+            "queues": {"work": {"max_length": 1000000}},
+            "operator_policies": {"cap": define_policy({"max-length": 100000})},
+        },
+        ["'work' gets max-length 100000 from the operator policy 'cap'"],
+    ),
+    "a fallback": (
+        {
+            "queues": {"work": {}, "replies": {"type": "classic"}},
+            "policies": {
+                "quorum": define_policy({"delivery-limit": 5, "max-length": 100000}, priority=1),
+                "rest": define_policy({"max-length": 1000}),
+            },
+        },
+        [],
+    ),
+    "a queue with its own limit": (
+        {
+            "queues": {"replies": {"type": "classic", "arguments": {"x-max-length": 100}}},
+            "policies": {"p": define_policy({"delivery-limit": 5, "max-length": 1000})},
+        },
+        [],
+    ),
+    "one queue opts out": (
+        {
+            "exchanges": {"dlx": {"type": "fanout"}},
+            "queues": {"orders": {}, "metrics": {"max_length": 1000, "overflow": "drop-head"}},
+            "policies": {"safe": define_policy(_SAFE, apply_to="quorum_queues")},
+        },
+        ["falls back to at-most-once for 'metrics'"],
+    ),
+    "an exchange with its own alternate": (
+        {
+            "exchanges": {"orders": {"alternate_exchange": "lost"}, "lost": {}, "other": {}},
+            "policies": {
+                "o": define_policy({"max-length": 1000}, "^orders", apply_to="all", priority=1),
+                "ae": define_policy({"alternate-exchange": "lost"}, "^o", apply_to="exchanges"),
+            },
+        },
+        [],
+    ),
+}
+"""Vhosts in which RabbitMQ does what their author meant, each with the warnings that are true of it."""
+
+
+@pytest.mark.parametrize("name", HARMLESS)
+def test_a_harmless_vhost_passes_a_users_test_without_a_false_warning(name, caplog):
+    vhost, expected = HARMLESS[name]
+
+    def program():
+        east = mq.RabbitMQCluster("east", allowed_sources=["10.0.0.0/8"])
+        mq.VirtualHost("shop", clusters=[east], **vhost)
+
+    testing.run_program(program)
+    warnings = [text for text in caplog.messages if "VirtualHost('shop')" in text]
+    assert len(warnings) == len(expected), warnings
+    assert all(part in text for part, text in zip(expected, warnings, strict=True)), warnings
 
 
 _LINKED = """

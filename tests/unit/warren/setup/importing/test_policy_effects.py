@@ -54,6 +54,6 @@ def test_the_report_names_a_queue_that_loses_its_operator_policy():
     assert "queues.cache: its operator policies now give it no max-length" in report
 
 
-def test_the_report_names_what_the_first_update_refuses():
+def test_the_report_names_what_rabbitmq_ignores():
     policy = define_policy({"dead-letter-exchange": "", "dead-letter-strategy": "at-least-once"})
-    assert "`up` refuses this until you change it" in import_policy(policy)[1]
+    assert "`up` warns of this until you change it" in import_policy(policy)[1]
