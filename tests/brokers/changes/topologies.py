@@ -83,30 +83,33 @@ def _draw_keys(dice: Dice, keys, probability: float) -> dict[str, Any]:
 
 
 def draw_vhost(dice: Dice, objects: dict[str, Any]) -> Vhost:
-    """Returns a valid vhost. It may have what an update refuses unless it is deployed, but leaves nothing to
-    chance."""
+    """Returns a valid vhost. It may have what RabbitMQ ignores, but leaves nothing to chance."""
     while True:
-        queues = dice.pick_items(objects["queues"], 0.85)
-        exchanges = dice.pick_items(objects["exchanges"], 0.85)
-        values = {
-            "queues": {name: one | _draw_settings(dice, one) for name, one in queues.items()},
-            "exchanges": exchanges | {name: {"type": "fanout"} for name in DEAD_LETTER_EXCHANGES},
-            "bindings": [
-                one for name in exchanges for one in _draw_bindings(dice, name, exchanges, queues)
-            ],
-            "policies": _draw_policies(dice, list(_VALUES), list(QUEUE_TYPES_BY_APPLY_TO)),
-            "operator_policies": _draw_policies(
-                dice,
-                [key for key in _VALUES if key in OPERATOR_POLICY_KEYS],
-                ["queues", "quorum_queues", "streams"],
-            ),
-        }
         try:
-            vhost = Vhost.model_validate(values)
+            vhost = Vhost.model_validate(draw_vhost_values(dice, objects))
         except ValidationError:
             continue
         if not any(finding.cause in _BY_CHANCE for finding in find_ignored(vhost, "")):
             return vhost
+
+
+def draw_vhost_values(dice: Dice, objects: dict[str, Any]) -> dict[str, Any]:
+    """Returns the keys of a vhost, which may be invalid."""
+    queues = dice.pick_items(objects["queues"], 0.85)
+    exchanges = dice.pick_items(objects["exchanges"], 0.85)
+    return {
+        "queues": {name: one | _draw_settings(dice, one) for name, one in queues.items()},
+        "exchanges": exchanges | {name: {"type": "fanout"} for name in DEAD_LETTER_EXCHANGES},
+        "bindings": [
+            one for name in exchanges for one in _draw_bindings(dice, name, exchanges, queues)
+        ],
+        "policies": _draw_policies(dice, list(_VALUES), list(QUEUE_TYPES_BY_APPLY_TO)),
+        "operator_policies": _draw_policies(
+            dice,
+            [key for key in _VALUES if key in OPERATOR_POLICY_KEYS],
+            ["queues", "quorum_queues", "streams"],
+        ),
+    }
 
 
 def _draw_settings(dice: Dice, queue: dict[str, Any]) -> dict[str, Any]:
