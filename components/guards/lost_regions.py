@@ -63,7 +63,7 @@ class SeenObjects:
         prepared: the user's resources that have a cluster's options.
         unprepared: the type and name of each other one, with its provider.
         claimed: the URNs of the deployed objects that those resources stand for.
-        rendered: the region of each deployed object of a prepared chart, by URN.
+        rendered: the regions whose prepared charts may have made a deployed object, by its URN.
         kept: what warren has registered in the program's place, by URN.
     """
 
@@ -71,7 +71,7 @@ class SeenObjects:
     prepared: set[pulumi.Resource] = field(default_factory=set[pulumi.Resource])
     unprepared: list[tuple[tuple[str, str], pulumi.Resource | None]] = field(default_factory=list)
     claimed: set[str] = field(default_factory=set[str])
-    rendered: dict[str, str] = field(default_factory=dict[str, str])
+    rendered: dict[str, set[str]] = field(default_factory=dict[str, set[str]])
     kept: dict[str, pulumi.Resource] = field(default_factory=dict)
     is_watching: bool = False
 
@@ -223,7 +223,7 @@ class LostRegion(Place):
         self.keep_own_objects(state.outputs, state)
         seen = get_seen_objects()
         for urn in state.others.readers if seen.prepared else ():
-            is_here = seen.rendered.get(urn) == self.name or self.has_object(urn, state)
+            is_here = self.name in seen.rendered.get(urn, ()) or self.has_object(urn, state)
             if is_here and urn not in seen.claimed and not await is_registered(urn):
                 self.keep_resource(urn, state)
 

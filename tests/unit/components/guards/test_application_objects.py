@@ -174,15 +174,22 @@ def test_an_object_whose_parent_is_a_chart_keeps_its_urn_and_its_cluster(is_new)
     assert all(provider.endswith("east-while-lost") for provider in providers)
 
 
-@pytest.mark.parametrize("has_export", [True, False])
-def test_a_chart_is_not_taken_for_its_namesake_in_another_cluster(has_export):
-    more = """
-for kind, brokers in dict(Live=west, Spare=east).items():
-    site = pulumi.ComponentResource(f"acme:index:{kind}", "site", None, brokers.resource_options())
+def write_namesakes(order, live=("data",)):
+    claims = {"Live": list(live), "Spare": ["data"]}
+    return f"""
+for kind in {order}:
+    brokers = dict(Live=west, Spare=east)[kind]
+    site = pulumi.ComponentResource(f"acme:index:{{kind}}", "site", None, brokers.resource_options())
     part = pulumi.ComponentResource("acme:index:Part", "part", None, ResourceOptions(parent=site))
     inside = ResourceOptions(parent=part)
-    kubernetes.helm.v4.Chart("db", chart="./db", values=dict(claims=["data"]), opts=inside)
+    kubernetes.helm.v4.Chart("db", chart="./db", values=dict(claims={claims}[kind]), opts=inside)
 """
+
+
+@pytest.mark.parametrize("order", [("Live", "Spare"), ("Spare", "Live")], ids="-".join)
+@pytest.mark.parametrize("has_export", [True, False])
+def test_a_chart_is_not_taken_for_its_namesake_in_another_cluster(has_export, order):
+    more = write_namesakes(order)
     first, lost = write_program(FIRST, more), write_program(LOST, more)
     failover = deploy(first, lost) if has_export else run_without_export(deploy(first), lost)
     assert failover.list_changes() == ROLES
