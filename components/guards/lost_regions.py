@@ -125,6 +125,18 @@ class Place:
         get_seen_objects().claimed.update([found] if found else ())
         return found
 
+    def claim_children(self, chart: _Args, urn: str | None, state: DeployedState) -> None:
+        """Records the deployed objects of a chart, for which `claim_object` has returned `urn`."""
+        children = state.others.list_children(chart)
+        if urn and not state.unfinished.failure:
+            # A chart in another cluster may have the same prefix.
+            children = [child for child in children if self.has_object(child, state)]
+        # The prefix may be empty or an Output, and the objects may have a second provider for this cluster.
+        charts = [urn] if urn else state.others.list_matches(chart)
+        children += [item.urn for item in state.application_objects if item.parent in charts]
+        for child in children:
+            get_seen_objects().rendered.setdefault(child, set()).add(self.name)
+
     def is_surely_new(self, args: _Args, state: DeployedState) -> bool:
         """Returns False if an alias, also a parent's, may lead to an object that `claim_object` misses."""
         urns = map(str, state.others.list_of_type(args.type_))

@@ -74,8 +74,8 @@ class ApplicationOptions:
         if state is None or state.skips_lost:
             return None
         urn = place.claim_object(args, state)
-        for child in state.others.list_children(args):
-            seen.rendered.setdefault(child, set()).add(place.name)
+        if CHART.fullmatch(args.type_):
+            place.claim_children(args, urn, state)
         if lost := find_lost_region(place.provider):
             return lost.skip_resource(args, urn, state)
         if self._is_left_out and urn is None and place.is_surely_new(args, state):

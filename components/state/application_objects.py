@@ -24,6 +24,7 @@ class ApplicationObject:
     """What only an export of the state tells about an object that warren has not made.
 
     Attributes:
+        parent: the URN of its parent.
         provider: the name of its provider.
         public: the names of its outputs that have no secret in them.
         is_read: whether Pulumi only reads it.
@@ -31,6 +32,7 @@ class ApplicationObject:
 
     urn: str
     id: str
+    parent: str
     provider: str
     public: Collection[str]
     is_read: bool
@@ -112,6 +114,7 @@ def parse_application_objects(
         ApplicationObject(
             urn=urn,
             id=resource.get("id") or "",
+            parent=resource.get("parent") or "",
             provider=name_provider(resource.get("provider")),
             public={key for key in outputs if SIGNATURE_KEY not in json.dumps(outputs[key])},
             is_read=bool(resource.get("external")),

@@ -198,6 +198,33 @@ def test_a_chart_is_not_taken_for_its_namesake_in_another_cluster(has_export, or
     assert providers == {True: "west", False: "east-while-lost"}
 
 
+def test_what_a_surviving_namesake_drops_does_not_move_to_the_lost_cluster():
+    """The lost cluster's provider would later delete the object of the same name there."""
+    order = ("Live", "Spare")
+    failover = deploy(
+        write_program(FIRST, write_namesakes(order)),
+        write_program(LOST, write_namesakes(order, live=())),
+    )
+    (claim,) = (one for one in failover.registered.values() if one.name == "db:data")
+    assert "Spare" in claim.urn
+
+
+@pytest.mark.parametrize("prefix", ["None", '""', "shop.name"])
+def test_a_chart_of_a_second_provider_that_gets_the_options_in_a_failover_keeps_its_claim(prefix):
+    chart = CHART.replace("opts=", f"resource_prefix={prefix}, opts=")
+    second = 'second = ResourceOptions(provider=kubernetes.Provider("apps"))'
+    failover = deploy(
+        write_program(FIRST, second + chart.replace(PREPARED, "second")),
+        write_program(LOST, second + chart),
+    )
+    assert [one for one in failover.registered.values() if one.name.endswith("data")]
+
+
+def test_the_objects_of_a_prepared_chart_without_a_prefix_get_no_warning():
+    program = write_program(FIRST, CHART.replace("opts=", 'resource_prefix="", opts='))
+    assert "resource_options" not in str(deploy(program, program).warnings)
+
+
 def test_naming_the_clusters_provider_again_does_not_void_the_options():
     def write_secrets(text):
         return f"""

@@ -108,6 +108,7 @@ class Update:
             "custom": old.custom,
             "id": Mocks().make_id(old.type, old.name),
             "inputs": old.inputs,
+            "parent": old.parent,
             "provider": old.provider,
             "dependencies": list(old.dependencies),
             "protect": old.protect,
@@ -212,10 +213,11 @@ class Update:
                 """Each chart has the volume claims that its value `claims` names."""
                 if value_at(update.outputs.get(chart.provider), "context") == LOST_CONTEXT:
                     raise RuntimeError("configured Kubernetes cluster is unreachable")
+                prefix = chart.inputs.get("resourcePrefix", chart.name)
                 for name in value_at(chart.inputs, "values", "claims") or ():
                     claim = resource_pb2.RegisterResourceRequest(
                         type="kubernetes:core/v1:PersistentVolumeClaim",
-                        name=f"{chart.inputs.get('resourcePrefix', chart.name)}:{name}",
+                        name=f"{prefix}:{name}" if prefix else name,
                         parent=chart.urn,
                         custom=True,
                         provider=provider,
