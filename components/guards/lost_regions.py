@@ -64,6 +64,7 @@ class SeenObjects:
         unprepared: the type and name of each other one, with its provider.
         claimed: the URNs of the deployed objects that those resources stand for.
         rendered: the regions whose prepared charts may have made a deployed object, by its URN.
+        left_out: the user's resources that a lost region has left out, and their descendants.
         kept: what warren has registered in the program's place, by URN.
     """
 
@@ -72,6 +73,7 @@ class SeenObjects:
     unprepared: list[tuple[tuple[str, str], pulumi.Resource | None]] = field(default_factory=list)
     claimed: set[str] = field(default_factory=set[str])
     rendered: dict[str, set[str]] = field(default_factory=dict[str, set[str]])
+    left_out: set[pulumi.Resource] = field(default_factory=set[pulumi.Resource])
     kept: dict[str, pulumi.Resource] = field(default_factory=dict)
     is_watching: bool = False
 
@@ -194,9 +196,13 @@ class LostRegion(Place):
             return _Result(args.props, replace_provider(args.opts, given))
         if urn is None:
             if is_kept or self.is_surely_new(args, state):
+                seen.left_out.add(args.resource)
                 return self.leave_out(args)
         elif (
-            is_chart or urn in seen.kept or self.describe_object(args.type_, args.name, urn, state)
+            is_chart
+            or urn in seen.kept
+            or args.resource in seen.left_out  # its URN would lack the type of that parent
+            or self.describe_object(args.type_, args.name, urn, state)
         ):
             # With the option `urn`, the SDK looks the kept resource up once the properties are known.
             options = self.leave_out(args).opts.merge(pulumi.ResourceOptions(urn=urn))

@@ -66,6 +66,8 @@ class ApplicationOptions:
     def _transform(self, args: _Args) -> _Result | None:
         seen = get_seen_objects()
         place = self._place
+        if args.opts.parent in seen.left_out:
+            seen.left_out.add(args.resource)
         is_here = find_provider_in_options(args.opts, "kubernetes") in (place.provider, self._given)
         if not (is_here and _is_users_object(args)) or args.resource in seen.prepared:
             return None

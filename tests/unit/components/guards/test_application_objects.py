@@ -174,6 +174,25 @@ def test_an_object_whose_parent_is_a_chart_keeps_its_urn_and_its_cluster(is_new)
     assert all(provider.endswith("east-while-lost") for provider in providers)
 
 
+@pytest.mark.parametrize(
+    "parent",
+    ["space", 'pulumi.ComponentResource("acme:index:Part", "part", None, inside)'],
+    ids=["child", "grandchild"],
+)
+def test_a_deployed_object_keeps_its_urn_below_a_parent_that_is_left_out(parent):
+    def write_objects_in(namespace):
+        return f"""
+space = kubernetes.core.v1.Namespace({namespace!r}, opts={PREPARED})
+inside = ResourceOptions(parent=space)
+kubernetes.core.v1.PersistentVolumeClaim("mine", opts=ResourceOptions(parent={parent}))
+"""
+
+    failover = deploy(
+        write_program(FIRST, write_objects_in("old")), write_program(LOST, write_objects_in("new"))
+    )
+    assert failover.list_changes() == ROLES
+
+
 def write_namesakes(order, live=("data",)):
     claims = {"Live": list(live), "Spare": ["data"]}
     return f"""
