@@ -105,16 +105,18 @@ def adopt_application_object(
         return pulumi.ResourceTransformationResult(args.props, args.opts)
     result = _apply_over(args, deployed, _create_adopter(instance, provider), may_exist=may_exist)
     metadata = result.props.get("metadata") or {}
-    if (
-        may_exist
-        and not isinstance(metadata, pulumi.Output)
-        and read_fields(metadata).get("name") is None
-    ):
+    if not may_exist or isinstance(metadata, pulumi.Output):
+        return result
+    if read_fields(metadata).get("name") is None:
         # With this annotation, the provider keeps the name in later updates.
-        named = _replace_fields(
+        metadata = _replace_fields(
             _add_annotation(metadata, "pulumi.com/autonamed", "true"), name=name
         )
-        result.props = {**result.props, "metadata": named}
+    namespace = read_property(deployed, "metadata", "namespace")
+    if namespace and read_fields(metadata).get("namespace") is None:
+        # The adopter lacks the `namespace` of the caller's provider.
+        metadata = _replace_fields(metadata, namespace=namespace)
+    result.props = {**result.props, "metadata": metadata}
     return result
 
 

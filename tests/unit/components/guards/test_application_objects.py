@@ -1,5 +1,7 @@
 """The user's own objects in a lost cluster neither delay nor fail a failover."""
 
+from dataclasses import replace
+
 import pytest
 
 from tests.unit.components.guards.failovers import (
@@ -326,6 +328,17 @@ def test_a_job_that_was_unfinished_when_its_cluster_was_lost_is_adopted_under_it
     back = lost.prepare_next().run(write_program(BACK, write_job("migrate")))
     assert back.registered[urn].inputs["metadata"]["name"] == "migrate"
     assert "Adoption" in back.registered[urn].provider
+
+
+def test_an_adopted_job_stays_in_the_namespace_that_its_provider_has_given_it():
+    first = deploy(write_program(FIRST, write_job("migrate")))
+    urn = find_urn(first, "migrate")
+    defaulted = {**first.outputs[urn], "metadata": {"name": "migrate", "namespace": "apps"}}
+    first = replace(first, outputs=first.outputs | {urn: defaulted})
+    failed = [{"urn": urn, "initErrors": ["cancelled"]}]
+    lost = run_after(first, write_program(LOST, write_job("migrate")), resources=failed)
+    back = lost.prepare_next().run(write_program(BACK, write_job("migrate")))
+    assert back.registered[urn].inputs["metadata"].get("namespace") == "apps"
 
 
 def test_a_failover_sends_no_object_to_a_new_cluster_that_it_leaves_out():
