@@ -109,7 +109,6 @@ def fail_over(project, clouds, consumers):
     clouds.api.calls.clear()
     shell = ("env", "PULUMI_SKIP_CONFIRMATIONS=true", "bash", "-e", "-c")
     print(project.site.run(*shell, script, cwd=project.directory))
-    assert clouds.api.calls == []
     with open_channel(consumers[standby], standby) as channel:
         poll_until(
             lambda: channel.queue_declare(QUEUE, passive=True).method.message_count >= len(BACKLOG)
@@ -159,6 +158,7 @@ def test_a_shipped_program_outlives_its_primarys_cloud_and_loses_no_message(star
 
         confirmed = lose_primary(project, clouds, lab, producers)
         fail_over(project, clouds, consumers)
+        assert clouds.api.calls == []
         confirmed |= fail_back(project, clouds, lab, producers)
         for region in (primary, *linked):
             consume(consumers[region], region, QUEUE, confirmed)
@@ -178,5 +178,8 @@ def test_the_checkouts_prod_stack_outlives_its_primarys_cloud_and_loses_no_messa
         consumers = project.read_credentials(program.consumer, ["use1", "weu"])
         confirmed = lose_primary(project, clouds, lab, producers)
         fail_over(project, clouds, consumers)
+        # A stack file's surviving region asks its own cloud for the CA of its Kubernetes API.
+        asked = {(call.package, call.operation) for call in clouds.api.calls}
+        assert asked <= {("azure-native", "look up")}
         confirmed |= fail_back(project, clouds, lab, producers)
         consume(consumers["use1"], "use1", QUEUE, confirmed)
