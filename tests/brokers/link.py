@@ -19,6 +19,7 @@ class Link:
         self.delay, self.rate, self.carried = 0.0, float("inf"), 0
         self._find_port, self._is_cut, self._sockets = find_port, False, list[socket.socket]()
         self._listener, self._lock = socket.create_server((HOST, 0)), threading.Lock()
+        self._silent = set[socket.socket]()
         self.port = self._listener.getsockname()[1]
         _start_thread(self._accept)
 
@@ -28,8 +29,13 @@ class Link:
             while self._sockets:
                 _close(self._sockets.pop())
 
-    def heal(self) -> None:
-        self._is_cut, self.delay, self.rate = False, 0.0, float("inf")
+    def silence_connections(self) -> None:
+        """Drops what the open connections carry, as if they led to a lost broker. New ones work."""
+        with self._lock:
+            self._silent = set(self._sockets)
+
+    def heal(self, *, delay: float = 0.0, rate: float = float("inf")) -> None:
+        self.delay, self.rate, self._is_cut = delay, rate, False
 
     def close(self) -> None:
         self.cut()
@@ -61,7 +67,8 @@ class Link:
             while data := source.recv(int(min(2**20, self.rate / 20))):
                 time.sleep(len(data) / self.rate)
                 self.carried += len(data)
-                in_flight.put((time.monotonic() + self.delay, data))
+                if source not in self._silent:
+                    in_flight.put((time.monotonic() + self.delay, data))
         in_flight.put(None)
 
     def _write(self, target: socket.socket, in_flight: queue.SimpleQueue) -> None:

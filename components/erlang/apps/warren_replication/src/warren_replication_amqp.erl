@@ -2,8 +2,9 @@
 %% Its records are written as tuples, since not every image has RabbitMQ's header files.
 -module(warren_replication_amqp).
 
--export([load_client/0, connect_locally/1, connect/1, connect/2, replace_silent/2, parse_vhost/2, inspect/2,
-         consume/3, consume/4, publish/4, reply/3, correlation_id/1, acknowledge/2]).
+-export([load_client/0, connect_locally/1, connect/1, connect/2, count_received/1, has_delivered/2,
+         replace_silent/2, parse_vhost/2, inspect/2, consume/3, consume/4, publish/4, reply/3,
+         correlation_id/1, acknowledge/2]).
 
 -export_type([channel/0]).
 
@@ -19,6 +20,8 @@
 -define(TIMEOUT, 5000).
 -define(PING_TIMEOUT, 1000).
 -define(CHUNK, 262_144).
+%% Bytes: more than the heartbeats and pings of some seconds, and less than one full packet.
+-define(IDLE_BYTES, 512).
 %% What a first connection by TLS needs besides amqp_client. A release of Erlang may lack some.
 -define(DIALING_MODULES, [uri_parser, uri_string, dtls_record, dtls_v1, ssl_session, tls_client_connection,
                           tls_client_connection_1_3, tls_dtls_client_connection]).
@@ -45,16 +48,28 @@ connect(Uris, Vhost) ->
     Connect = fun(Uri) -> start_connection(parse_uri(Uri, Vhost)) end,
     open_channel(warren_replication_dialer:connect_first(Uris, Connect, fun close_connection/1)).
 
-%% Returns a new channel if another connection opens while this one does not answer, and else the same one.
-%% Heartbeats take three times as long to find a lost broker, and shorter ones would end a connection that is
-%% only slow. A slow network or region delays the new connection too.
+%% Returns the bytes that a network connection has received, also those of a message that is not whole yet.
+-spec count_received(channel()) -> non_neg_integer().
+count_received({Connection, _}) ->
+    [{sock, Socket}] = amqp_connection:info(Connection, [sock]),
+    case rabbit_net:getstat(Socket, [recv_oct]) of {ok, [{recv_oct, Bytes}]} -> Bytes; {error, _} -> 0 end.
+
+%% Says whether data has arrived since count_received/1 returned a number.
+-spec has_delivered(channel(), non_neg_integer()) -> boolean().
+has_delivered(Channel, Before) -> count_received(Channel) - Before >= ?IDLE_BYTES.
+
+%% Returns a new channel if another connection opens while this one neither answers nor delivers, and else the
+%% same one. Heartbeats take three times as long to find a lost broker, and shorter ones would end a
+%% connection that is only slow. The answer waits behind all data that is on its way, and a new connection
+%% does not.
 -spec replace_silent(channel(), [binary(), ...]) -> channel().
 replace_silent({_, Channel} = Old, Uris) ->
+    Before = count_received(Old),
     {_, Ping} = spawn_monitor(fun() -> amqp_channel:call(Channel, {'basic.qos', 0, 0, false}) end),
     receive {'DOWN', Ping, _, _, _} -> Old
     after ?PING_TIMEOUT ->
             New = try connect(Uris) catch exit:{cannot_connect, _} -> Old end,
-            IsSilent = demonitor(Ping, [flush, info]),
+            IsSilent = demonitor(Ping, [flush, info]) andalso not has_delivered(Old, Before),
             {Kept, Other} = case IsSilent of true -> {New, Old}; false -> {Old, New} end,
             _ = Other =:= Kept orelse abandon(Other),
             Kept

@@ -11,23 +11,26 @@
 %% version: none before the first part. upgraded: whether the store can take parts of version 2. number: that
 %% of the next part. chunks: what has come of it, and how many bytes are missing. parts: those that are not
 %% stored yet, the newest first, with their bytes. asked: the time of the last request, by the wall clock.
+%% received: the connection's bytes at the last look; none if a chunk has come since.
 -record(receiver, {source :: binary(), config :: warren_replication_config:config(),
                    channel :: warren_replication_amqp:channel(), session :: binary(),
                    intake :: warren_replication_intake:intake(), version = none :: none | 1 | 2,
                    upgraded :: boolean(), number = 1 :: pos_integer(), stored = 0 :: non_neg_integer(),
                    credit :: warren_replication_credit:credit(), heard :: integer(), asked = 0 :: integer(),
+                   received = none :: none | non_neg_integer(),
                    chunks = {[], 0} :: {[binary()], non_neg_integer()},
                    parts = {[], 0} :: {[map()], non_neg_integer()}}).
 
 %% Bytes of messages that a part may have, and of parts that are stored together.
 -define(BUDGET, 8_388_608).
 -define(STORED, 2_097_152).
-%% Milliseconds without a chunk. Heartbeats detect a broken connection earlier.
+%% Milliseconds without data. Heartbeats detect a broken connection earlier.
 -define(TIMEOUT, 30_000).
-%% Milliseconds without one after which the sender is probed.
+%% Milliseconds without data after which the sender is probed.
 -define(PROBE_AFTER, 1000).
-%% Milliseconds between two requests to a silent sender. Its successor answers the next one with a reset.
--define(ASK_AGAIN, 250).
+%% Milliseconds between two looks at a connection that brings no chunk, and so between two requests to a
+%% silent sender. Its successor answers the next one with a reset.
+-define(LOOK_EVERY, 250).
 -define(REPLY_TO, <<"amq.rabbitmq.reply-to">>).
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
@@ -65,19 +68,34 @@ receive_chunks(#receiver{parts = {Parts, _}} = Receiver) ->
     receive
         {{'basic.deliver', _, _, _, _, _}, {amqp_msg, Properties, Body}} ->
             Correlation = warren_replication_amqp:correlation_id(Properties),
-            receive_chunks(give_credit(handle_chunk(Correlation, Body, Receiver)))
+            receive_chunks(give_credit(handle_chunk(Correlation, Body, Receiver#receiver{received = none})))
     after find_pause(Receiver) ->
             receive_chunks(case Parts of [] -> check_connection(Receiver); _ -> store_parts(Receiver) end)
     end.
 
 -spec find_pause(#receiver{}) -> non_neg_integer().
 find_pause(#receiver{parts = {[_ | _], _}}) -> 0;
-find_pause(#receiver{version = 2, heard = Heard}) -> max(?ASK_AGAIN, Heard + ?PROBE_AFTER - now_ms());
-find_pause(_) -> ?PROBE_AFTER.
+find_pause(#receiver{heard = Heard}) ->
+    case Heard + ?PROBE_AFTER - now_ms() of
+        Left when Left > 0 -> min(Left, ?LOOK_EVERY);
+        _ -> ?LOOK_EVERY
+    end.
+
+%% On a slow link a chunk takes seconds, and a part may take minutes. Its sender is alive meanwhile.
+-spec check_connection(#receiver{}) -> #receiver{}.
+check_connection(#receiver{source = Source, channel = Channel, received = Before} = Receiver) ->
+    Next = Receiver#receiver{received = warren_replication_amqp:count_received(Channel)},
+    case Before =/= none andalso warren_replication_amqp:has_delivered(Channel, Before) of
+        true ->
+            warren_replication_status:update({replica, Source}, #{answered => os:system_time(millisecond)}),
+            give_credit(Next#receiver{heard = now_ms()});
+        false ->
+            case now_ms() - Next#receiver.heard < ?PROBE_AFTER of true -> Next; false -> end_silence(Next) end
+    end.
 
 %% The connection may lead to a broker that is lost, while the other region goes on.
--spec check_connection(#receiver{}) -> #receiver{}.
-check_connection(#receiver{source = Source, config = #{peers := Peers} = Config, channel = Old} = Receiver) ->
+-spec end_silence(#receiver{}) -> #receiver{}.
+end_silence(#receiver{source = Source, config = #{peers := Peers} = Config, channel = Old} = Receiver) ->
     Probed = probe_sender(Receiver),
     case warren_replication_amqp:replace_silent(Old, maps:get(Source, Peers)) of
         Old -> Probed;
