@@ -18,6 +18,9 @@ from warren.plan.comparison.versions import checkout
 
 ROOT = Path(__file__).parents[2]
 
+_AGENT_MODULES = ("cache", "journal", "replication", "streams", "takeover", "worker")
+"""Those that `warren_bed:decide_opening/4` runs. They are always the working tree's."""
+
 
 @functools.cache
 def unpack_image() -> Path:
@@ -51,19 +54,21 @@ def build_command(directory: Path, *command: str) -> list[str]:
 
 @functools.cache
 def compile_plugin(release: str | None = None, *, watchdog=False) -> Path:
-    """Returns a directory with `plugins` and the bed's own module; of a release, or of the working tree."""
+    """Returns a directory with `plugins` and the bed's own modules; of a release, or of the working tree."""
     if release is None:
         files = _read_sources(ROOT, watchdog=watchdog)
     else:
         with checkout(ROOT, release) as directory:
             files = _read_sources(directory, watchdog=watchdog)
     files["warren_bed.erl"] = (Path(__file__).parent / "warren_bed.erl").read_text()
+    for name in (f"warren_agent_{module}.erl" for module in _AGENT_MODULES):
+        files[name] = (ROOT / "components/erlang/apps/warren_agent/src" / name).read_text()
 
     def make(target: Path, _log: Path) -> None:
         (target / "src").mkdir()
         for name, text in files.items():
             (target / name).write_text(text)
-        script = "escript src/compile_plugin.escript plugins; erlc warren_bed.erl; rm -r src *.erl"
+        script = "escript src/compile_plugin.escript plugins; erlc -W0 *.erl; rm -r src *.erl"
         subprocess.run(build_command(target, "sh", "-ec", script), check=True)
 
     key = hashlib.sha256(repr((unpack_image(), sorted(files.items()))).encode()).hexdigest()[:16]

@@ -32,11 +32,15 @@ CONVERTING = "converting"
 
 _DIRECT = """
 Convert = fun(_, null) -> none;
-             (<<"opening">>, [From, Closed]) -> #{from => From, closed => Closed};
+             (<<"opening">>, Fields) -> #{binary_to_atom(Key) => Value || Key := Value <- Fields};
              (_, Value) -> Value
           end,
 warren_bed:direct(#{binary_to_atom(Key) => Convert(Key, Value) || Key := Value <- Directive})
 """
+
+_DECIDE_OPENING = (
+    "warren_bed:decide_opening(list_to_tuple(Known), list_to_tuple(Role), From, IsClosed)"
+)
 
 # As in warren_agent_broker_store:write_memory/3.
 _REMEMBER = """
@@ -80,6 +84,7 @@ def now_ms() -> int:
 
 class Region(Cluster):
     directive: dict[str, Any]
+    role: tuple[int, str]
 
     def direct(self, **changes: Any) -> dict[str, Any]:
         """Changes what the agent says, and returns the plugin's report."""
@@ -120,9 +125,15 @@ class Region(Cluster):
         self.catch_up(source)
         self.wait_for_replica(source, lambda replica: replica["messages"] == 0)
 
-    def prepare_streams(self, source: Cluster, *, is_closed: bool) -> None:
-        """Does as `warren_agent_streams`. A plugin of 0.9.0 or earlier reports no streams."""
-        self.direct(opening=[source.name, is_closed])
+    def prepare_streams(self, source: Cluster, known: tuple[int, str], *, is_closed: bool) -> None:
+        """Passes on what the agent's code asks for. `known` is the region's role before its promotion."""
+        opening = self.evaluate(
+            _DECIDE_OPENING, Known=known, Role=self.role, From=source.name, IsClosed=is_closed
+        )
+        if opening is None:
+            return
+        self.direct(opening=opening)
+        # A plugin of 0.9.0 or earlier reports no streams.
         done = {"prepared": self.directive["epoch"]}
         wait_until(lambda: done.items() <= self.direct().get("streams", done).items(), self.direct)
         del self.directive["opening"]
@@ -203,6 +214,7 @@ class Regions:
 
     def tell_role(self, region: Region, **directive: Any) -> None:
         serves = region is self.primary
+        region.role = (self.epoch, self.primary.name)
         region.set_parameter("warren_role", {"epoch": self.epoch, "primary": self.primary.name})
         region.directive = {
             "restore": [other.name for other in self.list_others(region) if serves],
@@ -238,6 +250,7 @@ class Regions:
     def begin_promotion(self, to: Region, *, planned: bool) -> Region:
         """Opens a standby, whose restore has yet to begin. Returns the old primary."""
         old, self.primary, self.epoch = self.primary, to, self.epoch + 1
+        known = to.role
         if not planned:
             self.cut(old)
         for region in self.list_others(to):
@@ -252,7 +265,7 @@ class Regions:
             return not isinstance(until, int) or until >= closed
 
         to.wait_for_replica(old, has_followed)
-        to.prepare_streams(old, is_closed=planned)
+        to.prepare_streams(old, known, is_closed=planned)
         to.direct(open=True)
         if planned:
             to.catch_up(old)

@@ -16,6 +16,7 @@ def test_named_reader_gets_exactly_its_backlog_after_a_switchover_and_back(pair,
     log.store_after(pair.primary, bodies[1199])
     pair.switch_over()
     assert log.resume(pair.primary) == bodies[1200:]
+    assert pair.primary.count(log.name) < 2 * len(bodies), "the stream has jumped"
 
 
 def test_reader_with_a_filter_gets_its_messages_after_a_switchover(pair, log):
@@ -77,6 +78,7 @@ def test_reader_gets_the_lost_messages_although_both_regions_failed_in_turn(pair
     remembered, _ = log.read(second)[-1]
     pair.fail_over()
     log.publish(first, [b"in first"])
+    assert log.read_bodies(first, remembered) == [b"in first"]
     pair.heal()
     expected = {*tail, b"in first"}
     wait_until(lambda: expected <= set(log.read_bodies(first, remembered)))

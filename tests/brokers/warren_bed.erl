@@ -1,7 +1,7 @@
 %% Runs in each broker of the test bed: evaluates the tests' expressions, and repeats the agent's directive.
 -module(warren_bed).
 
--export([start/0, direct/1, watch_memory/0, read_peak_memory/0]).
+-export([start/0, direct/1, decide_opening/4, watch_memory/0, read_peak_memory/0]).
 
 start() ->
     spawn(fun() ->
@@ -67,6 +67,23 @@ add_sync_record(#{recording := Recorded} = Directive) ->
     Latest = case get(sync_record) of undefined -> none; Record -> Record end,
     Directive#{sync_record => #{latest => Latest, recorded => Recorded}};
 add_sync_record(Directive) -> Directive.
+
+%% Returns what the agent's own code asks of the streams, when a command promotes its region.
+decide_opening(Known, {Epoch, Region} = Role, From, IsClosed) ->
+    Request = #{id => <<"test">>, epoch => Epoch, from => From, margin_ms => 0,
+                kind => case IsClosed of true -> <<"planned">>; false -> <<"failover">> end},
+    View = #{region => Region, now => 0, since => 0, boot => <<"boot">>, lost => [], found => #{},
+             request => Request},
+    Journal = warren_agent_journal:record_role(Role, View, #{role => Known, promotions => []}),
+    Peers = #{From => #{heard => true, open => false, role => Role} || IsClosed},
+    ok = warren_agent_cache:new(),
+    try
+        warren_agent_streams:awaits_streams(Role, {Journal, <<"boot">>}, 0),
+        Status = #{role => Role, boot => <<"boot">>, peers => Peers},
+        maps:get(opening, warren_agent_streams:add_opening(#{epoch => Epoch}, Status, Journal), null)
+    after
+        ets:delete(warren_agent_cache)
+    end.
 
 watch_memory() ->
     [garbage_collect(Process) || Process <- processes()],

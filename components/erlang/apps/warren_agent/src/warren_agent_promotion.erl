@@ -75,6 +75,13 @@ hold_for_restore(Broker, #{open := true, role := {Epoch, _} = Role} = Verdict,
            true -> {ok, Verdict}
         end
     end;
+%% A primary that was cut off may have stayed open through another region's epoch. Its streams jump all the
+%% same, and closing it now would protect no message.
+hold_for_restore(_, #{open := true, role := {Epoch, _} = Role} = Verdict, #{opened := Opened, boot := Boot})
+  when Epoch > Opened + 1 ->
+    _ = is_map_key(replication, warren_agent_config:current())
+        andalso warren_agent_streams:awaits_streams(Role, {journal(), Boot}, os:system_time(millisecond)),
+    {ok, Verdict};
 hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
 
 %% An update may bring the new roles to another region first, which passes them on. A command or a vote has

@@ -173,6 +173,17 @@ a_region_that_lacks_a_link_opens_only_when_the_update_has_applied_all_owners_tes
     put({parameter, warren_promotion_request}, warren_agent_fake:document("promotion-request")),
     ?assert(Opens(Held)).
 
+a_primary_that_has_stayed_open_through_a_missed_promotion_has_its_streams_prepared_test() ->
+    _ = begin_west(),
+    warren_agent_cache:put(config, (warren_agent_config:current())#{replication => #{sources => #{}}}),
+    Verdict = #{open => true, role => {3, ?W}, why => <<>>},
+    ?assertEqual({ok, Verdict}, warren_agent_promotion:hold_for_restore(broker(none), Verdict,
+                                                                        #{opened => 1, boot => <<"b">>})),
+    Journal = #{role => {3, ?W}, promotions => [#{epoch => 3, from => ?E, to => ?W, state => <<"waiting">>}]},
+    Status = #{role => {3, ?W}, boot => <<"b">>, peers => #{}},
+    ?assertMatch(#{opening := #{from := ?E, closed := false}},
+                 warren_agent_streams:add_opening(#{epoch => 3}, Status, Journal)).
+
 only_the_active_agent_acts_test() ->
     State = begin_west(),
     warren_agent_fake:active(false),
