@@ -61,6 +61,17 @@ def test_second_standby_keeps_the_offsets_through_a_failover(tmp_path, log):
         assert log.resume(north) == [*bodies[200:], b"new", *tail, b"last"]
 
 
+def test_messages_that_come_through_another_standby_keep_their_offsets(tmp_path, log):
+    with run_regions(tmp_path, east=1, west=1, north=1) as regions:
+        east, west, _ = regions.all
+        east.declare(log.name, queue_type="stream")
+        wait_for_value(lambda: west.count(log.name), 0)
+        regions.links[east, west].cut()
+        publish_with_stored_offsets(log, east, bodies := make_bodies("m", 700))
+        wait_for_value(lambda: log.read_bodies(west), bodies)
+        assert log.read(west) == log.read(east)
+
+
 def upgrade(regions, region: Region) -> None:
     region.kill()
     region.broker.release = None
@@ -88,3 +99,19 @@ def test_offset_that_was_stored_before_an_upgrade_is_translated(tmp_path, log, o
         log.store_after(west, bodies[1099])
         regions.switch_over()
         assert log.resume(east) == bodies[1100:]
+
+
+def test_switchover_gives_out_no_offset_again_of_an_idle_stream_that_a_release_copied(
+    tmp_path, log
+):
+    with run_regions(tmp_path, RELEASE, east=1, west=1) as regions:
+        east, west = regions.all
+        east.declare(log.name, queue_type="stream")
+        publish_with_stored_offsets(log, east, make_bodies("m", 1500))
+        west.wait_for_streams(east)
+        upgrade(regions, west)
+        wait_until(lambda: west.count(log.name))
+        remembered, _ = log.read(east)[-1]
+        regions.switch_over()
+        log.publish(west, [b"new"])
+        assert log.read_bodies(west, remembered) == [b"new"]

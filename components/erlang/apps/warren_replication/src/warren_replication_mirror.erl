@@ -32,7 +32,7 @@ choose_mode({Source, Id}) ->
         _ ->
             case lists:member(Id, warren_replication_status:list_blocked(Source))
                 andalso not warren_replication_claims:is_lost(Source) of
-                true -> append;
+                true -> relay;
                 false -> wait
             end
     end.

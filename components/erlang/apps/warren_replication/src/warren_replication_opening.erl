@@ -1,7 +1,8 @@
 %% Prepares the streams of a promoted region, which its agent keeps closed meanwhile.
 %%
-%% No offset may be given out twice. If the old primary has closed, and all of its offsets are here, the
-%% streams go on where they are. Otherwise each of them jumps (warren_replication_placement).
+%% No offset may be given out twice. So a stream goes on where it is only if the old primary has closed, all
+%% of its offsets have arrived, and the stream is past them. Any other stream jumps
+%% (warren_replication_placement).
 -module(warren_replication_opening).
 
 -export([run/1]).
@@ -12,6 +13,8 @@
 
 -type config() :: warren_replication_config:config().
 -type stream() :: warren_replication_queues:queue().
+%% By vhost and name, the offset after the old primary's last one.
+-type ends() :: unknown | #{{binary(), binary()} => non_neg_integer()}.
 %% When the streams were last counted, and how far the metadata was then.
 -type count() :: {integer(), warren_replication_metadata:position()}.
 
@@ -60,7 +63,15 @@ prepare(Epoch, #{from := Source, closed := IsClosed}, Config) ->
     _ = IsWhole orelse Streams =:= [] orelse
         logger:notice("warren_replication: the offsets of streams jump, since ~ts may have given out more "
                       "than this region has", [Source]),
-    prepare_streams(Streams, Epoch, case IsWhole of true -> stay; false -> {jump, Epoch} end).
+    prepare_streams(Streams, Epoch, case IsWhole of true -> read_ends(Source); false -> unknown end).
+
+-spec read_ends(binary()) -> ends().
+read_ends(Source) ->
+    #{{Vhost, Name} => Last
+      || Id := #{vhost := Vhost, name := Name, last := Last} = Stream
+             <- warren_replication_store:inspect(list_queues, [Source]),
+         warren_replication_streams:is_producer(Id),
+         not is_map_key(ended, Stream), not is_map_key(orphaned, Stream)}.
 
 %% Returns whether the streams have all that the source has sent, and that is all that it had at a time.
 -spec await_messages(binary(), false | integer(), Deadline :: integer()) -> boolean().
@@ -78,22 +89,26 @@ await_messages(Source, Since, Deadline) ->
     end.
 
 %% A stream without a leader gives out no offset, and is tried again for as long as the epoch lasts.
--spec prepare_streams([stream()], non_neg_integer(), stay | {jump, non_neg_integer()}) -> ok.
+-spec prepare_streams([stream()], non_neg_integer(), ends()) -> ok.
 prepare_streams([], Epoch, _) -> warren_replication_status:update(streams, #{prepared => Epoch});
-prepare_streams(Streams, Epoch, Step) ->
+prepare_streams(Streams, Epoch, Ends) ->
     {Now, Later} = lists:split(min(?AT_ONCE, length(Streams)), Streams),
-    Results = warren_replication_parallel:map(fun(Stream) -> prepare_stream(Stream, Step) end, Now, failed),
-    Failed = [Stream || Step =/= stay, {Stream, failed} <- lists:zip(Now, Results)],
+    Results = warren_replication_parallel:map(fun(One) -> prepare_stream(One, Epoch, Ends) end, Now, failed),
+    Failed = [Stream || {Stream, failed} <- lists:zip(Now, Results)],
     _ = Failed =:= [] orelse timer:sleep(?INTERVAL),
     case warren_replication_role:read_epoch() > Epoch of
         true -> ok;
-        false -> prepare_streams(Later ++ Failed, Epoch, Step)
+        false -> prepare_streams(Later ++ Failed, Epoch, Ends)
     end.
 
--spec prepare_stream(stream(), stay | {jump, non_neg_integer()}) -> ok.
-prepare_stream(#{vhost := Vhost, name := Name}, Step) ->
+-spec prepare_stream(stream(), non_neg_integer(), ends()) -> ok.
+prepare_stream(#{vhost := Vhost, name := Name}, Epoch, Ends) ->
     case warren_replication_queues:find(Vhost, Name) of
         #{type := stream, member := {Writer, Node}} ->
+            Step = case Ends =/= unknown andalso has_reached(Writer, maps:get({Vhost, Name}, Ends, 0)) of
+                       true -> stay;
+                       false -> {jump, Epoch}
+                   end,
             try erpc:call(Node, ?MODULE, prepare_here, [Writer, Step], ?TIMEOUT)
             catch error:{exception, undef, [{?MODULE, _, _, _} | _]} ->
                     logger:warning("warren_replication: stream ~0tp keeps its offsets: ~ts",
@@ -101,6 +116,14 @@ prepare_stream(#{vhost := Vhost, name := Name}, Step) ->
             end;
         _ -> ok
     end.
+
+%% Releases up to 0.9.0 copied messages without the gaps between them. A new leader may know of less than the
+%% old one had committed, and is asked again.
+-spec has_reached(pid(), Offset :: non_neg_integer()) -> boolean().
+has_reached(Writer, Offset) ->
+    IsCommitted = warren_replication_osiris:is_committed(Writer),
+    {_, Next} = warren_replication_osiris:read_bounds(Writer),
+    Next >= Offset orelse not IsCommitted andalso exit(no_leader).
 
 %% A stream that stays only goes back to its writer's own way of ending a segment.
 -spec prepare_here(pid(), stay | {jump, non_neg_integer()}) -> ok.

@@ -27,8 +27,9 @@
 -type tracking() :: warren_replication_chunks:tracking().
 %% follow: the source is the primary. take_over: it was, and this region is about to open. late: this region
 %% is the primary. append: offsets mean nothing between the two regions. wait: the source is no primary, so
-%% only those entries are done that the stream already has.
--type mode() :: follow | take_over | late | append | wait.
+%% only those entries are done that the stream already has. relay: such a source's messages have waited long;
+%% they keep their offsets, and nothing else of that source takes one.
+-type mode() :: follow | take_over | late | append | wait | relay.
 %% offset: in the source. behind: the source has jumped since. origin: the stream that the message was
 %% published to, and its index there. An entry without one is the last offset of a gap.
 -type entry() :: #{offset := offset(), behind := boolean(), origin => {binary(), pos_integer()},
@@ -107,7 +108,7 @@ end_draft(#{messages := Messages} = Draft) ->
 end_draft(Gap) -> Gap.
 
 %% A standby that has jumped itself has readers that went past the primary's messages from before.
--spec choose_place(mode(), entry(), #plan{}) -> same | late | append.
+-spec choose_place(mode(), entry(), #plan{}) -> same | late | append | relay.
 choose_place(take_over, #{offset := Offset}, #plan{floor = Floor}) when Offset < Floor -> late;
 choose_place(follow, #{offset := Offset, behind := true}, #plan{floor = Floor}) when Offset < Floor -> late;
 choose_place(Mode, _, _) when Mode =:= follow; Mode =:= take_over -> same;
@@ -118,10 +119,11 @@ is_new(#{origin := {Producer, Index}}, #plan{tracking = Tracking}) ->
     Index > maps:get({sequence, Producer}, Tracking, 0);
 is_new(_, _) -> false.
 
--spec add_entry(same | late | append, entry(), #plan{}) -> #plan{}.
+-spec add_entry(same | late | append | relay, entry(), #plan{}) -> #plan{}.
 add_entry(Place, #{offset := Offset} = Entry, Plan) ->
     case {is_new(Entry, Plan), Place} of
-        {true, same} -> note_mismatch(Entry, add_message(Entry, 1, add_gap(Offset, 1, Plan)));
+        {true, _} when Place =:= same; Place =:= relay ->
+            note_mismatch(Entry, add_message(Entry, 1, add_gap(Offset, 1, Plan)));
         {true, append} -> note_mismatch(Entry, add_message(Entry, 1, Plan));
         {true, late} -> add_message(Entry, 0, Plan);
         {false, same} -> add_gap(Offset + 1, 1, Plan);

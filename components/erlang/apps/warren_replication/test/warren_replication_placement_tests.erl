@@ -80,6 +80,11 @@ other_regions_messages_wait_for_the_primarys_test() ->
     ?assertEqual({[], 2}, warren_replication_placement:plan_append(
                             wait, {[message(0), message(1), message(2)], ?NOTHING}, Head)).
 
+message_from_another_standby_keeps_its_offset_test() ->
+    Entries = [message(0), message(5), #{offset => 9, behind => false}],
+    {Chunks, #{next := Next}} = append(relay, Entries, ?NOTHING, head(0, #{})),
+    ?assertEqual({[{0, 0}, {5, 5}], 6}, {list_offsets(Chunks), Next}).
+
 jump(Epoch, Head) -> element(2, write(warren_replication_placement:plan_jump(Epoch, Head), Head)).
 
 jump_passes_the_offsets_of_a_missed_epoch_and_happens_once_test() ->
