@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from warren.clients.rabbitmq import Management
-from warren.clients.stack.queues import index_message_counts
+from warren.clients.stack.queues import QUEUES_WITH_STATISTICS, index_message_counts
 from warren.clients.stack.region import RESERVED_PREFIXES, LiveRegion, list_queues
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
@@ -79,6 +79,14 @@ def _query_losses(
 
 
 def _list_nonempty_queues(management: Management) -> Iterator[str]:
-    for (vhost, name), number in sorted(index_message_counts(list_queues(management)).items()):
+    listed = list_queues(management)
+    counts = index_message_counts(listed)
+    if streams := {
+        (item["vhost"], item["name"]) for item in listed if item.get("type") == "stream"
+    }:
+        lengths = index_message_counts(management.get(QUEUES_WITH_STATISTICS) or [])
+        # The statistics are too old to prove that a stream is empty.
+        counts |= {key: length for key, length in lengths.items() if key in streams and length}
+    for (vhost, name), number in sorted(counts.items()):
         if number != 0 and not name.startswith(RESERVED_PREFIXES):
             yield f"{vhost}/{name} ({'unknown' if number is None else number})"

@@ -13,14 +13,13 @@ from dataclasses import dataclass, field
 from urllib.parse import unquote
 
 from warren.clients.rabbitmq import Management
+from warren.clients.stack.queues import QUEUES_WITH_STATISTICS, read_message_count
 from warren.clients.stack.region import RESERVED_PREFIXES, api_path
 from warren.components.shared.json_types import JsonMapping
 from warren.project.printable import quote_for_shell
 from warren.project.suggestions import suggest_command
 
 PARAMETER = "warren_kept"
-
-QUEUES = "/api/queues?columns=vhost,name,type,messages,consumers"
 
 _SHOWN = 5
 
@@ -51,7 +50,7 @@ def read_kept(administrator: Management, kubectl: str) -> KeptObjects:
     if not entries:
         return KeptObjects()
     vhosts = {item["name"] for item in administrator.get("/api/vhosts?columns=name") or ()}
-    queues: Sequence[JsonMapping] = administrator.get(QUEUES) or []
+    queues: Sequence[JsonMapping] = administrator.get(QUEUES_WITH_STATISTICS) or []
     return describe_kept(entries, vhosts, queues, time.time(), kubectl)
 
 
@@ -97,8 +96,8 @@ def _can_be_deleted(queue: JsonMapping | None, entry: JsonMapping, now: float) -
 
 
 def _count_messages(queue: JsonMapping) -> str:
-    count = queue.get("messages")
-    return f"{count} message(s)" if isinstance(count, int) else "an unknown number of messages"
+    count = read_message_count(queue)
+    return "an unknown number of messages" if count is None else f"{count} message(s)"
 
 
 def _describe_queue(queue: JsonMapping, kubectl: str) -> str:

@@ -17,6 +17,9 @@
 %% The leader's node, its term, and its last entry.
 -type log_end() :: {binary(), integer(), integer()} | unknown.
 
+%% The fewest offsets that a stream leaves out at a failover (warren_replication_placement).
+-define(JUMP, 10_000_000_000).
+
 %% The end of a quorum queue's log. Path: of the queue in the management API.
 -spec read_log_end(warren_topology_http:client(), binary()) -> log_end().
 read_log_end(Client, <<"/api/queues/", Name/binary>>) ->
@@ -46,6 +49,9 @@ parse_log_end(_) -> unknown.
 check_empty(#{<<"state">> := <<"running">>, <<"messages">> := 0, <<"type">> := <<"quorum">>}, unknown) ->
     {kept, "nobody knows whether it holds messages: none of its members leads"};
 check_empty(#{<<"state">> := <<"running">>, <<"messages">> := 0}, _) -> empty;
+check_empty(#{<<"state">> := <<"running">>, <<"messages">> := Offsets, <<"type">> := <<"stream">>}, _)
+  when is_integer(Offsets), Offsets >= ?JUMP ->
+    {kept, "nobody knows whether it holds messages: RabbitMQ counts its offsets, which a failover made jump"};
 check_empty(#{<<"state">> := <<"running">>, <<"messages">> := Messages}, _) when is_integer(Messages) ->
     {kept, io_lib:format("it holds ~b message(s)", [Messages])};
 check_empty(#{<<"state">> := State}, _) when State =/= <<"running">> ->

@@ -13,6 +13,8 @@ only_a_running_queue_of_no_message_is_empty_test() ->
 queue_of_unknown_state_is_kept_test_() ->
     [?_assertMatch({match, _}, re:run(why(warren_topology_emptiness:check_empty(Queue, ?LOG)), Said))
      || {Queue, Said} <- [{queue(<<"running">>, 7), "7 message"},
+                          {(queue(<<"running">>, 7))#{<<"type">> := <<"stream">>}, "7 message"},
+                          {(queue(<<"running">>, 20_000_000_000))#{<<"type">> := <<"stream">>}, "^nobody"},
                           {queue(<<"down">>, 0), "state is down"},
                           {queue(<<"minority">>, 0), "state is minority"},
                           {queue(<<"running">>, <<"">>), "no figures"},

@@ -50,6 +50,12 @@ def test_a_kept_queue_is_noted(estate: Estate, figures: dict[str, int], count: s
     assert any(text.startswith(note) for text in status.to_json()["notes"])
 
 
+def test_the_jump_of_a_kept_stream_is_not_counted_as_messages(estate: Estate) -> None:
+    keep(estate, {"queues/a%2Fb/work": IN_USE}, {"type": "stream", "messages": 40_000_000_000})
+    (note,) = estate.east_found().notes
+    assert "is no longer declared, and holds an unknown number of messages" in note
+
+
 def test_a_vhost_that_is_kept_for_its_copy_is_noted_with_the_time(estate: Estate) -> None:
     entries = {"vhosts/a%2Fb": IN_USE, f"queues/a%2Fb/{COPY}": {"reason": "copy", "until": 2**32}}
     keep(estate, entries, {"name": COPY, "messages": 9})
