@@ -5,6 +5,12 @@ from __future__ import annotations
 from tests.brokers.cluster import make_bodies
 from tests.brokers.streams import publish_with_stored_offsets
 from tests.brokers.waiting import wait_for_value, wait_until
+from tests.support.stream_client import StreamClient
+
+_AGE_ERRORS = """
+[ets:insert(warren_replication_status, {{error, Worker}, {Time - 3600000, Text}})
+ || [Worker, Time, Text] <- ets:match(warren_replication_status, {{error, '$1'}, {'$2', '$3'}})]
+"""
 
 
 def test_named_reader_gets_exactly_its_backlog_after_a_switchover_and_back(pair, log):
@@ -93,3 +99,19 @@ def test_empty_stream_jumps_too(pair, log):
     pair.fail_over()
     log.publish(new, [b"new"])
     assert log.read_bodies(new, 0) == [b"new"]
+
+
+def test_stream_of_plain_bytes_is_still_named_an_hour_after_its_region_is_lost(pair, log):
+    old, new = pair.primary, pair.standby
+    old.declare(log.name, queue_type="stream")
+    with StreamClient(old) as client:
+        client.publish(log.name, [b"plain bytes"])
+    new.wait_for_replica(old, lambda replica: "streams" in replica["errors"])
+    pair.cut(old)
+    new.wait_for_replica(old, lambda replica: "receiver" in replica["errors"])
+    new.evaluate(_AGE_ERRORS)
+    assert log.name in new.replica(old)["errors"].get("streams", "")
+    with old.channel() as channel:
+        channel.queue_delete(log.name)
+    pair.heal()
+    new.wait_for_replica(old, lambda replica: "streams" not in replica["errors"])

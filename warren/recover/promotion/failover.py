@@ -13,6 +13,7 @@ from warren.project.polling import poll
 from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection import roles
 from warren.recover.detection.clients import list_client_losses
+from warren.recover.detection.streams import list_stream_gaps
 from warren.recover.detection.synchronous import assess_synchronous_standby
 from warren.recover.detection.unprotected import read_received_inventory
 from warren.recover.detection.voters import parse_voter
@@ -141,6 +142,7 @@ class Failover:
             client_losses=list_client_losses(
                 self._lost, self._to, {self._to: state}, is_active_active=taken is not None
             ),
+            stream_gaps=list_stream_gaps(self._lost, self._to, {self._to: state}),
         )
         is_open = taken is not None and self._to not in taken
         return method.check_failover(self._scope, preflight, state, is_open=is_open)

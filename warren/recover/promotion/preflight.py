@@ -75,6 +75,7 @@ class FailoverPreflight:
         replica: The replica that is restored; None with another delivery method.
         synchronous: What it means for synchronous queues; None without them.
         client_losses: What the brokers keep for clients, and the promotion does not carry.
+        stream_gaps: Why the promoted region's streams lack messages, as clauses of the summary.
     """
 
     method: str
@@ -93,6 +94,7 @@ class FailoverPreflight:
     replica: Replica | None = None
     synchronous: SynchronousStandby | None = None
     client_losses: Sequence[str] = ()
+    stream_gaps: Sequence[str] = ()
 
     @property
     def is_outdated(self) -> bool:
@@ -104,9 +106,8 @@ class FailoverPreflight:
         document = {"queues": [], "earlier": [], "holds": [], "clock_ahead_seconds": 0.0} | asdict(
             self
         )
-        return {
-            key: document[key] for key in document if key not in ("method", "role", "done", "taken")
-        }
+        left_out = ("method", "role", "done", "taken", "stream_gaps")
+        return {key: document[key] for key in document if key not in left_out}
 
 
 @dataclass(frozen=True)
@@ -126,6 +127,7 @@ class SwitchoverPreflight:
         replica: The new primary's replica of the old one; None with another delivery method.
         recovered_queues: The number of queues whose unreplicated messages a failback delivers first.
         client_losses: What the brokers keep for clients, and the promotion does not carry.
+        stream_gaps: Why the promoted region's streams lack messages, as clauses of the summary.
     """
 
     method: str
@@ -141,6 +143,7 @@ class SwitchoverPreflight:
     replica: Replica | None = None
     recovered_queues: int = 0
     client_losses: Sequence[str] = ()
+    stream_gaps: Sequence[str] = ()
 
     def to_json(self) -> dict[str, Any]:
         return {

@@ -65,8 +65,9 @@ class ReplicaFailover(FailoverProcedure):
         self._run.announce_to_agents(self._new_primary, 0, order=self.order, lost=self.scope.lost)
 
     def _await_result_and_end_entry(self) -> FailoverResult:
+        gaps = [*self._restore_gaps, *self.preflight.stream_gaps]
         summary = summarize_restore(
-            self._describe_loss(), self._restored, self._restore_gaps, self._describe_role()
+            self._describe_loss(), self._restored, gaps, self._describe_role()
         )
         delivery = Delivery(self._restored, advice=_describe_return(self.to, self.source))
         return FailoverResult(**vars(self._close_journals(summary, delivery)))

@@ -91,9 +91,8 @@ class ReplicaSwitchover(SwitchoverProcedure):
         if self.preflight.taken is not None:
             role += self._describe_incident_start(self._read_incident_entries())
             return "; ".join([role, *self._restore_gaps, *self._repeats]) + ".", Delivery(0)
-        # A replica that was behind has caught up by now, so nothing that was forced is lost.
+        # A replica that was behind has caught up by now, so its queues lose nothing by force.
         loss = describe_planned_loss(self.source, stranded, forced=False)
-        summary = summarize_restore(
-            loss, self._restored, self._restore_gaps, "; ".join([*self._repeats, role])
-        )
+        gaps = [*self._restore_gaps, *self.preflight.stream_gaps]
+        summary = summarize_restore(loss, self._restored, gaps, "; ".join([*self._repeats, role]))
         return summary, Delivery(self._restored)

@@ -15,6 +15,7 @@ from warren.recover.detection import roles
 from warren.recover.detection.clients import list_client_losses
 from warren.recover.detection.revisions import list_outdated_reasons
 from warren.recover.detection.roles import Role
+from warren.recover.detection.streams import list_stream_gaps
 from warren.recover.detection.unprotected import (
     LEFT_OUT,
     STREAM,
@@ -115,6 +116,7 @@ class Switchover:
                 replica=method.find_replica(
                     self._outputs.links, source, self._to, states[self._to]
                 ),
+                stream_gaps=list_stream_gaps(source, self._to, states),
             )
         if primary not in {*self._regions, *self._silent, *self._without}:
             # In dr.lost, but primary according to the regions, which are right.
@@ -158,6 +160,7 @@ class Switchover:
             unprotected_reasons=list_obstacles(inventory, primary, NON_BLOCKING_REASONS),
             replica=ready.replica,
             client_losses=list_client_losses(primary, self._to, states),
+            stream_gaps=list_stream_gaps(primary, self._to, states),
         )
 
     def _check_active_active(

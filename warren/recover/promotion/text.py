@@ -113,7 +113,8 @@ def _list_stranded(procedure: SwitchoverProcedure) -> list[str]:
             *others,
         ]
     if not preflight.unprotected:
-        return [f"Lost{' of queues' if others else ''}: nothing. {pause}", *others]
+        scope = " of queues" if others or preflight.stream_gaps else ""
+        return [f"Lost{scope}: nothing. {pause}", *others]
     return [
         f"Not delivered, since unprotected. They stay in {preflight.source} until it is primary again:",
         *(f"  {item.describe()}" for item in preflight.unprotected),

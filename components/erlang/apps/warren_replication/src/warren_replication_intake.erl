@@ -91,6 +91,8 @@ report_part(Source, #{opaque := Opaque} = Part) ->
         _ -> ok
     end,
     warren_replication_status:update({replica, Source}, maps:with(Fields, Part)),
-    _ = Opaque =:= []
-        orelse warren_replication_status:record_error({streams, Source}, {text, lists:join(", ", Opaque)}),
+    case Opaque of
+        [] -> warren_replication_status:clear_error({streams, Source});
+        _ -> warren_replication_status:record_error({streams, Source}, {text, lists:join(", ", Opaque)})
+    end,
     warren_replication_status:clear_error({receiver, Source}).

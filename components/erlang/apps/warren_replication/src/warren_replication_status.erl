@@ -150,8 +150,9 @@ clear_error(Worker) ->
     true = ets:delete(?MODULE, {error, Worker}),
     ok.
 
+%% What a region has said of its streams is still true when the region is lost, and a failover asks.
 -spec list_errors(binary()) -> #{atom() => binary()}.
 list_errors(Peer) ->
     Now = erlang:monotonic_time(millisecond),
     #{Kind => Text || [Kind, Time, Text] <- ets:match(?MODULE, {{error, {'$1', Peer}}, {'$2', '$3'}}),
-                      Kind =/= sender, Now - Time < ?ERROR_LASTS}.
+                      Kind =/= sender, Kind =:= streams orelse Now - Time < ?ERROR_LASTS}.

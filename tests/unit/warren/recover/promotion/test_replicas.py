@@ -59,6 +59,18 @@ def test_a_failover_raises_the_epoch_and_orders_no_replay(places):
     assert places["west"].puts == ["warren_promotion_request", "warren_role"]
 
 
+@pytest.mark.parametrize("promote", [fail_over, lambda: switch_over(force=True)])
+def test_the_last_line_names_streams_whose_entries_are_not_replicated(places, promote):
+    places["west"].replica["errors"] = {"streams": "shop/bytes"}
+    switchover = Switchover(REPLICATED, "west", Path())
+    assert "Lost: nothing" not in format_switchover_plan(
+        switchover.plan(switchover.run_preflight(), 0)
+    )
+    assert promote().summary.startswith(
+        "Messages may be missing, since streams of east have entries that can't be replicated (shop/bytes)"
+    )
+
+
 def test_with_order_the_agents_are_asked_to_restore_first(places):
     fail_over(order=True)
     assert steps_of(places["west"]) == ["epoch", "restored", "open", "serves"]
