@@ -44,6 +44,21 @@ def test_dry_runs_and_status_name_retained_messages(monkeypatch):
     assert note.startswith(f"a promotion of west would not carry {RETAINED}")
 
 
+def test_dry_runs_name_an_applications_hash_ring(monkeypatch):
+    places = answering(monkeypatch, "east", "west", make=Replicating)
+    places["west"].replica["rings"] = ["shop/shards"]
+    switchover, failover = (
+        Switchover(REPLICATED, "west", Path()),
+        Failover(REPLICATED, "west", "east", Path()),
+    )
+    preflight = switchover.run_preflight()
+    text = format_switchover_plan(switchover.plan(preflight, 0))
+    assert ("shop/shards" in text, "Lost: nothing" in text, preflight.reasons) == (True, False, [])
+    assert "shop/shards" in format_failover_plan(
+        failover.plan(failover.run_preflight(), 0, order=False)
+    )
+
+
 def test_streams_with_equal_offsets_are_not_named():
     assert list_client_losses("east", "west", build_states({"count": 9}, {"count": 9})) == []
 
