@@ -6,7 +6,11 @@ from tests.brokers.cluster import make_bodies
 from tests.brokers.streams import publish_with_stored_offsets
 from tests.brokers.waiting import wait_for_value, wait_until
 from tests.support.stream_client import StreamClient
+from warren.recover.detection.streams import list_trimming_obstacles
 
+_READ_FIRST_OFFSET = """
+element(1, warren_replication_osiris:read_bounds(warren_replication_osiris:find_writer(<<"/">>, Name)))
+"""
 _AGE_ERRORS = """
 [ets:insert(warren_replication_status, {{error, Worker}, {Time - 3600000, Text}})
  || [Worker, Time, Text] <- ets:match(warren_replication_status, {{error, '$1'}, {'$2', '$3'}})]
@@ -115,3 +119,20 @@ def test_stream_of_plain_bytes_is_still_named_an_hour_after_its_region_is_lost(p
         channel.queue_delete(log.name)
     pair.heal()
     new.wait_for_replica(old, lambda replica: "streams" not in replica["errors"])
+
+
+def test_size_limit_that_only_the_copies_exceed_blocks_a_switchover(pair, log):
+    primary, standby = pair.primary, pair.standby
+    limits = {"max_length_bytes": 1_000_000, "stream_max_segment_size_bytes": 100_000}
+    primary.declare(log.name, queue_type="stream", **limits)
+    log.publish(primary, bodies := make_bodies("m", 6000, 100))
+    standby.wait_for_streams(primary)
+
+    def is_blocked_by_what_the_standby_lacks() -> bool:
+        states = {region.name: {"replication": region.direct()} for region in pair.all}
+        first = standby.evaluate(_READ_FIRST_OFFSET, Name=log.name)
+        obstacles = list_trimming_obstacles(primary.name, standby.name, states)
+        return f"{log.name} from offset 0 to {first - 1})" in str(obstacles)
+
+    wait_until(is_blocked_by_what_the_standby_lacks, standby.direct)
+    assert log.read_bodies(primary) == bodies

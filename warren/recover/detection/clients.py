@@ -14,6 +14,7 @@ from warren.project.listing import join_first
 from warren.project.printable import escape_controls
 from warren.project.suggestions import suggest_command
 from warren.recover.detection.agent_reports import States
+from warren.recover.detection.streams import LIMITS_PAGE, describe_trimmed
 from warren.recover.detection.unprotected import SHOWN, Inventory, find_inventory
 
 READERS_PAGE = "docs/replication.md#streams-whose-offsets-differ"
@@ -49,6 +50,11 @@ def list_client_losses(
     else:
         for name, report in reports.items():
             losses += _describe_mismatches(name, _read_streams(report))
+    if not is_active_active:
+        losses += [
+            f"the start of streams, since {text}; see {LIMITS_PAGE}"
+            for text in describe_trimmed(source, target, states)
+        ]
     return losses
 
 

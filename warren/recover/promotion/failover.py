@@ -142,7 +142,9 @@ class Failover:
             client_losses=list_client_losses(
                 self._lost, self._to, {self._to: state}, is_active_active=taken is not None
             ),
-            stream_gaps=list_stream_gaps(self._lost, self._to, {self._to: state}),
+            stream_gaps=list_stream_gaps(
+                self._lost, self._to, {self._to: state}, is_active_active=taken is not None
+            ),
         )
         is_open = taken is not None and self._to not in taken
         return method.check_failover(self._scope, preflight, state, is_open=is_open)

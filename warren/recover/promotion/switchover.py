@@ -15,7 +15,7 @@ from warren.recover.detection import roles
 from warren.recover.detection.clients import list_client_losses
 from warren.recover.detection.revisions import list_outdated_reasons
 from warren.recover.detection.roles import Role
-from warren.recover.detection.streams import list_stream_gaps
+from warren.recover.detection.streams import list_stream_gaps, list_trimming_obstacles
 from warren.recover.detection.unprotected import (
     LEFT_OUT,
     STREAM,
@@ -141,6 +141,7 @@ class Switchover:
         own = read_own_inventory(states[self._to], primary)
         reasons = [
             *ready.reasons,
+            *list_trimming_obstacles(primary, self._to, states),
             *list_outdated_reasons(self._to, primary, states, self._outputs),
             *method.list_switchover_obstacles(self._build_scope(primary), entries, own),
             *describe_running(entries),

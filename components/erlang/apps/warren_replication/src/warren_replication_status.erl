@@ -19,7 +19,8 @@
                        opening => #{from := binary(), closed := boolean()}}.
 %% replicas: by region; warren_replication_machine:summarize/1, and what its workers have added.
 %% unreleased: how many messages that another region has restored are still in this one's queues, and when
-%% they were counted. streams: their `count`, the epoch for which they are `prepared`, and their `mismatches`.
+%% they were counted. streams: their `count`, the epoch for which they are `prepared`, their `mismatches`, and
+%% those that retention has `trimmed`.
 -type report() :: #{now := integer(), replicas := #{binary() => map()}, unreleased := map(),
                     synchronous := off | map(), streams := map()}.
 -type part() :: unreleased | synchronous | claims | drained | streams |
