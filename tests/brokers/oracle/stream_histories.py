@@ -5,12 +5,13 @@ Plain RabbitMQ gets the same publishes, and says which messages each reader has 
 
 from __future__ import annotations
 
+import itertools
 from collections import Counter
 from dataclasses import dataclass, field
 
 from tests.brokers.cluster import Cluster
 from tests.brokers.oracle.dice import Dice
-from tests.brokers.regions import Regions
+from tests.brokers.regions import Region, Regions
 from tests.brokers.waiting import wait_until
 from tests.support.stream_client import Stream, StreamClient
 
@@ -92,6 +93,7 @@ class StreamHistory:
     def run(self) -> None:
         self._declare_streams()
         for _ in range(self.dice.randint(3, 5)):
+            self._draw_links()
             self._do_work(6)
             self.dice.pick_one(self._switch_over, self._fail_over)()
         self._do_work(3)
@@ -118,6 +120,13 @@ class StreamHistory:
                 channel.exchange_declare(self.name, "direct", durable=True, arguments=arguments)
                 for order, name in enumerate(names):
                     channel.queue_bind(name, self.name, name, {"x-stream-partition-order": order})
+
+    def _draw_links(self) -> None:
+        for link in self.pair.links.values():
+            link.heal(**self.dice.pick_one({}, {}, {"delay": 0.1, "rate": 80_000}))
+
+    def _draw_standby(self) -> Region:
+        return self.dice.choice(self.pair.list_others(self.pair.primary))
 
     def _do_work(self, steps: int) -> None:
         actions = (self._publish_named, self._publish_by_amqp, self._read_some, self._read_some)
@@ -152,29 +161,32 @@ class StreamHistory:
                 reader.store_offset(self.pair.primary, is_replicated=not self.is_cut)
 
     def _switch_over(self) -> None:
-        self.pair.switch_over()
+        self.pair.switch_over(self._draw_standby())
         self._reconnect_clients("switchover")
 
     def _fail_over(self) -> None:
         """Sometimes the new primary is lost too, before the old one has heard of it."""
         pair = self.pair
-        pair.standby.catch_up(pair.primary)
         bindings = ("exchanges", "/", self.name, "bindings", "source")
-        wait_until(lambda: len(pair.standby.get(*bindings) or ()) == len(self.streams))
+        for standby in pair.list_others(pair.primary):
+            standby.catch_up(pair.primary)
+            wait_until(lambda region=standby: len(region.get(*bindings) or ()) == len(self.streams))
         pair.cut(pair.primary)
         self.is_cut = True
         for _ in range(self.dice.pick_one(1, 1, 1, 2)):
             self._do_work(self.dice.randint(0, 5))
-            pair.fail_over()
+            pair.fail_over(self._draw_standby())
             self._reconnect_clients("failover")
         self._do_work(self.dice.randint(0, 5))
         pair.heal()
         self.is_cut = False
         # A late message goes to the primary and back, and after two failovers once more.
-        for _ in range(2):
-            pair.primary.wait_for_streams(pair.standby)
-            pair.standby.wait_for_streams(pair.primary)
-        pair.primary.wait_for_streams(pair.standby)
+        standbys = pair.list_others(pair.primary)
+        for _, standby in itertools.product(range(2), standbys):
+            pair.primary.wait_for_streams(standby)
+            standby.wait_for_streams(pair.primary)
+        for standby in standbys:
+            pair.primary.wait_for_streams(standby)
 
     def _reconnect_clients(self, promotion: str) -> None:
         self.promotions.append(promotion)

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.brokers.oracle.stream_histories import StreamHistory
+from tests.brokers.regions import run_regions
 
 QUICK_SEEDS = (0,)
 
@@ -12,6 +13,17 @@ QUICK_SEEDS = (0,)
     [*QUICK_SEEDS, *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(1, 20))],
 )
 def test_no_reader_of_a_stream_skips_a_message(plain, pair, seed):
+    check_history(seed, plain, pair)
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("seed", range(20, 25))
+def test_no_reader_of_a_stream_skips_a_message_among_three_regions(plain, tmp_path, seed):
+    with run_regions(tmp_path, east=1, west=1, north=1) as regions:
+        check_history(seed, plain, regions)
+
+
+def check_history(seed, plain, pair):
     history = StreamHistory(seed, plain, pair)
     history.run()
     most = max(history.readers, key=lambda reader: reader.count_repeats())
