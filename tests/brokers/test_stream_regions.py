@@ -93,6 +93,8 @@ def test_offset_that_was_stored_before_an_upgrade_is_translated(tmp_path, log, o
             wait_until(lambda region=region: region.count(log.name))
             log.publish(east, more := make_bodies(region.name, 10))
             bodies += more
+        # An upgraded primary repeats the stored offsets when its standby has connected again.
+        west.wait_for_streams(east)
         regions.switch_over()
         assert log.resume(west) == bodies[1000:]
         wait_for_value(lambda: list_mismatches(west), [f"//{log.name}"])
