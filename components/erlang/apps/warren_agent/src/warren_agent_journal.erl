@@ -93,16 +93,13 @@ record_role({Epoch, Whose} = Role, #{now := Now} = View, #{role := Last, promoti
       promotions => trim([cancel_if_replaced(Promotion, Whose, Now) || Promotion <- Promotions]
                          ++ [new_promotion(Epoch, Change, View) || Change <- list_changes(Before, Whose)])}.
 
-%% A primary that skips an epoch while it is cut off may have missed another region's promotion. It then
-%% succeeds the region that a command names, or else a silent one, and of these one that is declared lost.
+%% A primary that skips an epoch has missed another region's promotion if a command names that region. A guess
+%% would count as a person's word that the region is gone, and restore a stale replica.
 -spec find_predecessor(warren_agent_role:role(), warren_agent_role:role(), warren_agent_takeover:view()) ->
           warren_agent_role:assignment().
-find_predecessor({Known, Region}, {Epoch, Region}, #{region := Region, lost := Lost} = View)
-  when Epoch > Known + 1 ->
-    Named = [From || #{request := #{epoch := At, from := From}} <- [View], At =:= Epoch],
-    Silent = [Source || Source := _ <- maps:iterator(maps:get(replicas, View, #{}), ordered),
-                        not warren_agent_takeover:is_heard(Source, View)],
-    hd(Named ++ [Source || Source <- Silent, lists:member(Source, Lost)] ++ Silent ++ [Region]);
+find_predecessor({Known, Region}, {Epoch, Region},
+                 #{region := Region, request := #{epoch := Epoch, from := From}}) when Epoch > Known + 1 ->
+    From;
 find_predecessor({_, Before}, _, _) -> Before.
 
 %% Which region's traffic goes to which. With active-active, a region that gets its own back has it in its

@@ -38,14 +38,14 @@ a_request_counts_for_its_own_epoch_only_test() ->
                  record([{1, ?N}, {2, ?W}], Request)),
     ?assertMatch(#{promotions := [#{id := <<"epoch-3-north">>}]}, record([{1, ?N}, {3, ?W}], Request)).
 
-a_primary_that_skips_an_epoch_succeeds_the_region_that_may_have_served_test_() ->
+a_primary_that_skips_an_epoch_succeeds_only_the_region_that_a_command_names_test_() ->
     Request = #{id => <<"id">>, epoch => 3, from => ?N, kind => <<"failover">>, margin_ms => 0},
     Replicas = #{replicas => #{?E => #{}, ?N => #{}}},
     Heard = fun(Names) -> Replicas#{found => #{{told, Name} => #{arrived => 999_999} || Name <- Names}} end,
     [?_assertEqual([{From, ?W, waiting} || From <- Expected], summarize(record([{1, ?W}, Role], View)))
      || {Role, View, Expected} <- [{{3, ?W}, #{request => Request}, [?N]},
-                                   {{3, ?W}, Replicas#{lost => [?N]}, [?N]},
-                                   {{3, ?W}, Heard([?N]), [?E]},
+                                   {{3, ?W}, Replicas#{lost => [?N]}, []},
+                                   {{3, ?W}, Heard([?N]), []},
                                    {{3, ?W}, Heard([?E, ?N]), []},
                                    {{4, ?W}, #{request => Request, lost => [?N]}, []},
                                    {{2, ?W}, Replicas#{request => Request#{epoch := 2}}, []}]].
