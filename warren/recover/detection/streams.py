@@ -27,7 +27,7 @@ def list_stream_gaps(
 
 
 def describe_trimmed(source: str, target: str, states: States) -> list[str]:
-    """Returns a clause about the offsets that size limits have removed in `target` and not in `source`."""
+    """Returns a clause about the offsets that retention has removed in `target` and not in `source`."""
     return _describe_ranges(target, [text for text, _ in _compare_starts(source, target, states)])
 
 
@@ -35,14 +35,15 @@ def list_trimming_obstacles(source: str, target: str, states: States) -> list[st
     """Returns what of that blocks a planned change.
 
     A stream that has reached its limit in `source` too is always shorter in `target`. It blocks only while a
-    named reader has yet to read the difference.
+    named reader has yet to read the difference. A stream with `max-age` never blocks: a copy's segments end
+    sooner, and so expire sooner.
     """
     ranges = [text for text, is_needed in _compare_starts(source, target, states) if is_needed]
     return [f"{text}; see {LIMITS_PAGE}" for text in _describe_ranges(target, ranges)]
 
 
 def _describe_ranges(target: str, ranges: Sequence[str]) -> list[str]:
-    text = f"size limits have removed old messages of streams in {target} ({join_first(ranges)})"
+    text = f"retention has removed old messages of streams in {target} ({join_first(ranges)})"
     return [text] if ranges else []
 
 
@@ -58,7 +59,8 @@ def _compare_starts(source: str, target: str, states: States) -> Iterator[tuple[
             continue
         original = originals.get(name, {"first": 0, "unread": 0})
         if original["first"] <= last:
-            yield f"{shown} from offset {original['first']} to {last}", original["unread"] <= last
+            is_needed = original["unread"] <= last and not copy.get("aged")
+            yield f"{shown} from offset {original['first']} to {last}", is_needed
 
 
 def _read_trimmed(state: JsonMapping | None) -> Mapping[str, JsonMapping] | None:

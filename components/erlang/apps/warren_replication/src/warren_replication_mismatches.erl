@@ -45,12 +45,15 @@ inspect_stream(#{member := {Writer, _}} = Stream) ->
         _:Reason:Stack -> warren_replication_faults:fall_back([], Reason, Stack)
     end.
 
-%% limited: whether it has a size limit. unread: the offset at which its slowest named reader goes on.
+%% limited: whether it has a size limit. aged: whether it has a limit of age. unread: the offset at which its
+%% slowest named reader goes on.
 -spec describe_start(warren_replication_queues:queue(), pos_integer(), warren_replication_writer:head()) ->
-          #{first := pos_integer(), limited := boolean(), unread := non_neg_integer()}.
+          #{first := pos_integer(), limited := boolean(), aged := boolean(), unread := non_neg_integer()}.
 describe_start(#{vhost := Vhost, name := Name}, First, #{next := Next, tracking := Tracking}) ->
     {ok, Record} = rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)),
     Limit = rabbit_queue_type_util:args_policy_lookup(<<"max-length-bytes">>, fun min/2, Record),
+    Age = rabbit_queue_type_util:args_policy_lookup(<<"max-age">>, fun(One, _) -> One end, Record),
     Readers = [Stored + 1 || {offset, _} := Stored <- warren_replication_placement:select_clients(Tracking),
                              Stored + 1 >= First],
-    #{first => First, limited => Limit =/= undefined, unread => lists:min([Next | Readers])}.
+    #{first => First, limited => Limit =/= undefined, aged => Age =/= undefined,
+      unread => lists:min([Next | Readers])}.

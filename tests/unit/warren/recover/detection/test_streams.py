@@ -45,6 +45,14 @@ def test_switchover_names_the_offsets_that_only_the_primary_has(places, east, fi
     assert said in procedure.run(quiet, quiet).summary
 
 
+def test_a_stream_whose_messages_may_have_expired_blocks_no_switchover(places):
+    places["east"].trimmed, places["west"].trimmed = [], [trim(8058)[0] | {"aged": True}]
+    switchover = Switchover(REPLICATED, "west", Path())
+    preflight = switchover.run_preflight()
+    assert not preflight.reasons
+    assert "from offset 0 to 8057" in format_switchover_plan(switchover.plan(preflight, 0))
+
+
 @pytest.mark.parametrize(
     ("east", "west"), [(trim(8058), trim(8058)), (trim(9), []), ([], trim(9, limited=False))]
 )
