@@ -86,7 +86,7 @@ def test_pulumi_retains_the_namespace_of_a_stack_that_gets_the_key(programs):
 def test_the_key_changes_no_pod_of_a_running_stack():
     before, after = deploy(OWN).list_inputs(), deploy(OWN, GIVEN).list_inputs()
     changed = {urn.split("::")[2].rpartition(":")[2] for urn in before if before[urn] != after[urn]}
-    assert changed == {"Namespace", "NetworkPolicy"}
+    assert changed == {"NetworkPolicy"}
 
 
 @pytest.mark.parametrize(
