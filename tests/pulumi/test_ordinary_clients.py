@@ -118,6 +118,14 @@ def test_a_name_in_latin_1_stops_no_failover_and_no_update(team):
 
     with team.losing("east", "west", "vote"):
         poll_until(lambda: team.fence("west")["open"], team.status_now)
+    assert [(one["to"], one["votes"]) for one in team.promotions()] == [("west", ["north", "west"])]
+
+    # The stack file is behind, and a new user makes the Jobs import its roles again.
+    team.set_config({"topology.users.late.role": "consumer"})
+    team.run(UP)
+    team.read_outputs()
+    team.connect("west", "late").close()
+    assert (team.takes("east"), team.takes("west")) == (False, True)
 
     team.wait_for_voters()
     team.run(f".venv/bin/warren pause --stack {STACK}")
