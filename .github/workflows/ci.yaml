@@ -102,4 +102,4 @@ jobs:
         with:
           pulumi-version: 3.272.0
       - run: make venv
-      - run: sudo env "PATH=$PATH" WARREN_REQUIRE=. .venv/bin/python -m pytest tests/pulumi/test_readme.py
+      - run: sudo env "PATH=$PATH" WARREN_REQUIRE=. .venv/bin/python -m pytest tests/pulumi/test_journey.py tests/pulumi/test_readme.py

@@ -19,7 +19,7 @@ DEPLOY, PREVIEW, FAIL_OVER = read_blocks("README.md", "sh")[0].split("\n\n")
 WAIT_FOR_HEALTH = ".venv/bin/warren status --stack shop --wait"
 
 
-def build_stack_file(kubeconfig: Path, *, is_monitored: bool) -> str:
+def build_stack_file(kubeconfig: Path) -> str:
     """Returns the README's stack file with the lab's clusters, addresses, images and small brokers."""
     config = yaml.safe_load(read_blocks("README.md", "yaml")[0])["config"]
     dev = yaml.safe_load(DEV_FILE.read_text("utf-8"))["config"]
@@ -28,22 +28,23 @@ def build_stack_file(kubeconfig: Path, *, is_monitored: bool) -> str:
     for name, region in config["warren:regions"].items():
         region.update(context=f"lab-{name}", kubeconfig=str(kubeconfig))
         del region["egress"]
-    if is_monitored:
-        config["warren:monitoring"] = dev["warren:monitoring"]
-        users = {USER: {"role": "producer"}, "consumer": {"role": "consumer"}}
-        config["warren:topology"]["users"] = users
+    config["warren:monitoring"] = dev["warren:monitoring"]
+    config["warren:topology"]["users"] = {
+        USER: {"role": "producer"},
+        "consumer": {"role": "consumer"},
+    }
     return yaml.safe_dump({"config": config})
 
 
 @contextlib.contextmanager
-def start_team(directory: Path, *, is_monitored: bool = False) -> Generator[Team]:
-    """Yields a fresh clone with the stack file. `is_monitored` adds monitoring and a ledger's users."""
+def start_team(directory: Path) -> Generator[Team]:
+    """Yields a fresh clone with the stack file, which also has monitoring and a ledger's users."""
     lab = Lab(directory / "lab")
     try:
-        lab.up(REGIONS, [DEFAULT_RABBITMQ, *([MONITORING] if is_monitored else [])])
+        lab.up(REGIONS, [DEFAULT_RABBITMQ, MONITORING])
         team = Team(directory, lab)
         team.environment["PULUMI_SKIP_CONFIRMATIONS"] = "true"
-        stack_file = build_stack_file(lab.kubeconfig, is_monitored=is_monitored)
+        stack_file = build_stack_file(lab.kubeconfig)
         (team.directory / "Pulumi.shop.yaml").write_text(stack_file)
         yield team
     finally:

@@ -22,7 +22,7 @@ def read_command():
 @pytest.mark.parametrize("remedy", ["update", "command"])
 def test_west_opens_after_a_failed_failover_of_0_10_0(tmp_path, remedy):
     logging.getLogger("pika").setLevel(logging.CRITICAL)
-    with start_team(tmp_path, is_monitored=True) as team:
+    with start_team(tmp_path) as team:
         team.run(
             "git -c user.name=Test -c user.email=t@example.com commit -qam Today --allow-empty"
         )

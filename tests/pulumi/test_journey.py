@@ -32,7 +32,7 @@ UP = "pulumi up --skip-preview"
 @pytest.fixture(scope="module")
 def team(tmp_path_factory):
     logging.getLogger("pika").setLevel(logging.CRITICAL)
-    with start_team(tmp_path_factory.mktemp("journey"), is_monitored=True) as team:
+    with start_team(tmp_path_factory.mktemp("journey")) as team:
         yield team
 
 

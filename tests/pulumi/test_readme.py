@@ -1,57 +1,22 @@
-"""The README's program, stack file and three jobs run as written, with the real `pulumi` on a lab."""
+"""The README's program and three jobs run as written. `test_journey.py` has the README's stack file."""
 
 from __future__ import annotations
 
 import json
 import re
 import sys
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
 from tests.pulumi.conftest import REGIONS, ROOT, needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import OwnStack, consume, name_messages, publish
-from tests.pulumi.readme_stack import DEPLOY, FAIL_OVER, PREVIEW, WAIT_FOR_HEALTH, start_team
-from tests.pulumi.team import Team, list_preview_lines
+from tests.pulumi.readme_stack import DEPLOY, FAIL_OVER, PREVIEW
 from tests.support.pages import read_blocks
 from tests.support.patience import PATIENCE
 from warren.lab.monitoring import MONITORING
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
-
-CLIENT = f"timeout {PATIENCE} .venv/bin/python -m examples.client"
-
-
-@pytest.fixture
-def team(tmp_path: Path) -> Iterator[Team]:
-    with start_team(tmp_path) as team:
-        yield team
-
-
-def test_the_readmes_stack_file_deploys_previews_and_fails_over(team: Team) -> None:
-    team.run(DEPLOY)
-    team.run(WAIT_FOR_HEALTH)
-    team.read_outputs()
-    for user in ("producer", "consumer"):
-        team.run(
-            f".venv/bin/warren client --stack shop --user {user} --json --show-secrets > {user}.json"
-        )
-    assert "amqp.rabbit.example.com" in (team.directory / "consumer.json").read_text()
-    team.run(f"{CLIENT} publish --settings producer.json --count 3")
-
-    team.set_config({"topology.vhosts.shop.queues.invoices.type": "quorum"})
-    previewed = team.run(PREVIEW)
-    assert 'queues.invoices {"type": "quorum"}' in previewed
-    assert len(list_preview_lines(previewed)) < 60
-
-    team.wait_until_replicated("west", "east")
-    team.lab.cut("east")
-    team.run(FAIL_OVER)
-    consumed = team.run(f"{CLIENT} consume --settings consumer.json --count 3")
-    assert f"connected to {team.outputs.regions['west'].host}" in consumed
-    assert re.findall(r"^\S+ message (\d)$", consumed, re.M) == ["1", "2", "3"]
 
 
 def test_the_readmes_commands_fail_its_program_over_and_no_confirmed_message_is_missing(start_site):  # noqa: F811
