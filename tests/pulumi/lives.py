@@ -81,10 +81,12 @@ def make_and_revert_mistake(shop, dice):
     shop.update()
 
 
+STEPS = (change, fail_change, interrupt_change, kill_change, switch_over, refresh)
+
+
 def draw_steps(dice):
     """Nothing but the failover follows a broken primary."""
-    steps = [change, fail_change, interrupt_change, kill_change, switch_over, refresh]
-    return [*dice.choices(steps, k=dice.randint(1, 2)), dice.choice([*steps, break_primary])]
+    return [*dice.choices(STEPS, k=dice.randint(1, 2)), dice.choice([*STEPS, break_primary])]
 
 
 def age_certificates(shop):
@@ -97,7 +99,10 @@ def forget_jobs(shop):
     refresh(shop, None)
 
 
-def lose_primary(shop, dice, last_steps=()):
+LAST_STEPS = ([age_certificates], [forget_jobs], [forget_jobs, age_certificates])
+
+
+def lose_primary(shop, dice, last_steps):
     """Takes the drawn steps and then the given ones, and fails over."""
     backlog = shop.publish_backlog()
     for step in draw_steps(dice):
@@ -111,13 +116,13 @@ def lose_primary(shop, dice, last_steps=()):
     shop.consume_backlog(backlog)
     shop.apply_held_changes()
     # The next update runs the Jobs again that a refresh has found missing.
-    shop.stack.assert_no_difference(*(NO_JOBS if shop.has_publishers else ()))
+    shop.stack.assert_no_difference(*NO_JOBS)
 
 
 def live(shop, seed):
     """A cleaner deletes finished Jobs all along."""
     dice = random.Random(seed)  # noqa: S311
-    last_steps = [[age_certificates], [forget_jobs], [forget_jobs, age_certificates]][seed % 3]
+    last_steps = LAST_STEPS[seed % len(LAST_STEPS)]
     with shop.keep_ledger(), run_cleaner(shop.site, list(shop.clusters)):
         make_and_revert_mistake(shop, random.Random(f"mistake {seed}"))  # noqa: S311
         lose_primary(shop, dice, last_steps)

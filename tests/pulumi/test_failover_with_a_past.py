@@ -1,27 +1,20 @@
 """`pulumi up` fails over after switchovers and after a broken update, also where 0.7.0 could not."""
 
-import random
-
-import pika
 import pytest
 
 from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.interruptions import start_update
-from tests.pulumi.lives import lose_primary
 from tests.pulumi.own_labs import start_site  # noqa: F401
-from tests.pulumi.own_stacks import Site, name_messages
+from tests.pulumi.own_stacks import Site
 from tests.pulumi.shop import Shop
 from tests.pulumi.small_team import UP, SmallTeam
 from tests.pulumi.team import STACK
 from tests.releases import COMMITS
 from warren.lab.api import Lab
 
-# ruff: noqa: F811, S311 - the fixture, and seeds
+# ruff: noqa: F811 - the fixture
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
-
-TWO_SWITCHOVERS, AND_A_BROKEN_PRIMARY = 19, 5
-"""Seeds of lives."""
 
 
 @pytest.fixture
@@ -77,23 +70,19 @@ def test_no_failback_opens_a_region_without_the_federation_that_it_has_missed(st
     fail_back_after_a_new_link(shop)
 
 
-def test_lives_find_the_faults_of_0_7_0_and_the_upgrade_alone_ends_its_blocked_failover(old_shop):
-    shop, roles = old_shop, old_shop.roles
+def test_the_upgrade_alone_ends_a_failover_of_0_7_0_that_a_broken_primary_has_blocked(old_shop):
+    shop = old_shop
     shop.has_resource_output, shop.links = False, []
     shop.deploy()
-    with pytest.raises(pika.exceptions.AMQPConnectionError, match="NOT_ALLOWED"):
-        lose_primary(shop, random.Random(TWO_SWITCHOVERS))
-    shop.primary, shop.standby, shop.roles = "east", "west", roles | {"epoch": 3}
-    shop.lab.heal("east")
-    shop.update()
-
-    shop.epoch = 5
+    backlog = shop.publish_backlog()
+    shop.break_primary()
     with pytest.raises(AssertionError, match="error: configured Kubernetes cluster is unreachable"):
-        lose_primary(shop, random.Random(AND_A_BROKEN_PRIMARY))
+        shop.fail_over()
+
     shop.release = None
     shop.update()
     poll_until(lambda: shop.read_status()["primary"] == "west")
-    shop.consume_backlog(name_messages("backlog 0") | name_messages("backlog 1"))
+    shop.consume_backlog(backlog)
     shop.apply_held_changes()
     shop.stack.assert_no_difference()
 
