@@ -1,4 +1,4 @@
-"""Plain `pulumi up` restarts no broker while another of its region is away.
+"""Plain `pulumi up` stops no broker while another of its region is away, or has an alarm.
 
 The tests build on one another, in their order.
 """
@@ -13,6 +13,7 @@ from contextlib import ExitStack
 import pytest
 
 from tests.lab.automatic.ledger import Ledger, publishing_everywhere
+from tests.lab.kube import region_cluster
 from tests.lab.missing_broker import (
     REPAIRED,
     denying_a_node,
@@ -20,9 +21,12 @@ from tests.lab.missing_broker import (
     read_running_uids,
     wait_until_unschedulable,
 )
+from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.small_team import UP, SmallTeam
 from tests.pulumi.team import Team
+from tests.support.patience import PATIENCE
+from warren.brokers.brokers import Brokers
 from warren.lab.api import Lab
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
@@ -85,3 +89,21 @@ def test_a_broker_that_goes_away_stops_the_rollout_until_an_update_repairs_it(
             team.set_config({f"regions.east.broker.pods.labels.{REPAIRED}": "by-this-label"})
             team.run(UP)
             assert list_restarted(team, running) == ["rabbitmq-0", "rabbitmq-1", "rabbitmq-2"]
+
+
+def test_a_stack_files_mistakes_stop_no_broker(team: Team) -> None:
+    east = Brokers("east", region_cluster(team, "east"), team.outputs.namespace, print, PATIENCE)
+    with publishing_everywhere(team, ["east"]) as ledger:
+        ledger.wait_for_confirms("east")
+    with team.change_config({"regions.east.storage_class.name": "Premium_LRS"}):
+        assert "lower-case" in team.run(UP, code=None)
+
+    east.run_command("rabbitmq-1", "rabbitmqctl", "set_disk_free_limit", "1000000GB")
+    poll_until(lambda: east.fetch_cluster_state().alarms)
+    with team.change_config({"regions.east.broker.replicas": 1, "accept_loss[0]": "brokers/east"}):
+        assert "rabbitmq-1 has a disk alarm" in team.run(UP, code=None)
+    assert len(east.list_ready()) == 3
+    team.run(UP)
+    east.run_command("rabbitmq-1", "rabbitmqctl", "set_disk_free_limit", "100MB")
+    poll_until(lambda: team.status_now()["verdict"] == "healthy", team.status_now)
+    team.consume("east", {name for _, name in ledger.confirmed})
