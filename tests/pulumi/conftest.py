@@ -30,7 +30,7 @@ needs_root = pytest.mark.skipif(
 MakeProject = Callable[..., Project]
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def clusters(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """The kubeconfig of a lab whose clusters are empty, with a context for each of the regions."""
     lab = Lab(tmp_path_factory.mktemp("clusters"))
