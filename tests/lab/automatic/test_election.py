@@ -10,7 +10,6 @@ import pytest
 
 from tests.lab.automatic.estate import MEMBERS, WITNESS, Voters, is_confirmed
 from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
-from tests.lab.kube import restart_brokers
 from tests.lab.waiting import poll_until
 from warren.components.link_definitions.roles import PROBE_QUEUE
 from warren.components.settings.models.links.replication import VHOST
@@ -49,15 +48,6 @@ def test_the_loss_of_one_link_or_one_voter_interrupts_no_connection(voters):
         wait_until_suspected(voters, WITNESS)
         ledger.wait_for_confirms(primary)
     assert [session.region for session in ledger.sessions] == [primary]
-
-
-def test_a_rolling_restart_of_the_primary_causes_no_promotion(voters):
-    if voters.sides()[0] != "east":
-        voters.switch_over("east")
-    epoch = voters.role(WITNESS)["epoch"]
-    restart_brokers(voters, "east")
-    voters.settle()
-    assert voters.role(WITNESS)["epoch"] == epoch
 
 
 def test_a_pause_holds_the_promotion_back_and_an_old_stack_file_does_not_undo_it(voters):

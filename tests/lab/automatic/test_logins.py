@@ -7,9 +7,8 @@ import shutil
 
 import pytest
 
-from tests.lab.automatic.estate import WITNESS, is_confirmed
+from tests.lab.automatic.estate import is_confirmed
 from tests.lab.waiting import poll_until
-from tests.support.login_servers import serving_http_logins, serving_ldap_logins
 
 pytestmark = [
     pytest.mark.lab,
@@ -18,19 +17,9 @@ pytestmark = [
 ]
 
 
-@pytest.fixture
-def servers(voters, tmp_path):
-    host = voters.lab.state().place(WITNESS).gateway
-    with serving_http_logins(host) as http, serving_ldap_logins(host, tmp_path) as ldap:
-        voters.login_servers = [http, ldap]
-        voters.up("east", voters.role(WITNESS)["epoch"] + 1)
-        voters.settle()
-        yield voters.login_servers
-
-
-def test_a_primary_with_frozen_agents_stops_confirming_to_ldap_and_http_users(voters, servers):
+def test_a_primary_with_frozen_agents_stops_confirming_to_ldap_and_http_users(voters):
     primary, standby = voters.sides()
-    logins = [(server.user, server.password) for server in servers]
+    logins = [(server.user, server.password) for server in voters.login_servers]
     with contextlib.ExitStack() as stack:
         channels = [stack.enter_context(voters.channel(primary, *login)) for login in logins]
         assert all(map(is_confirmed, channels))
