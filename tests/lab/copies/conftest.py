@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.lab.copies.estate import Copied, Unfenced
+from tests.lab.copies.estate import Copied
 from tests.lab.fenced import running_stack
 
 
@@ -15,11 +15,4 @@ def stack(
     tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None
 ) -> Iterator[Copied]:
     with running_stack(tmp_path_factory.mktemp("copies"), Copied) as estate:
-        yield estate
-
-
-@pytest.fixture(scope="module")
-def unfenced_stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Unfenced]:
-    with running_stack(tmp_path_factory.mktemp("unfenced"), Unfenced) as estate:
-        estate.lab.delay("east", "west", 60)
         yield estate

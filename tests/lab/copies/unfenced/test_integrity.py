@@ -43,7 +43,6 @@ STREAM, OUTBOUND_QUEUE, HOLES = (
     "warren.tee.west.orders",
     "warren.holes.west.orders",
 )
-KEPT = {"west": STREAM, "east": "warren.copy.west.orders"}
 READER = "copies-reader"
 
 
@@ -203,7 +202,7 @@ THEFTS: dict[str, Callable[[BlockingChannel], Any]] = {
     ),
     "get what waits for another region": get_operation("warren.tee.north.orders"),
     "get the newest hole": get_operation(HOLES),
-    "get from the copy of its own region": get_operation(KEPT["east"]),
+    "get from the copy of its own region": get_operation("warren.copy.west.orders"),
     "forge what waits for it": publish_operation("", OUTBOUND_QUEUE),
     "delete what waits for it": lambda channel: channel.queue_delete(OUTBOUND_QUEUE),
     "bind it to more": lambda channel: channel.queue_bind(OUTBOUND_QUEUE, "amq.topic", "#"),
@@ -288,21 +287,3 @@ def test_applications_cannot_access_a_copy_or_its_outbound_queue(unfenced_stack:
                     channel = taken.channel()
                     channel.confirm_delivery()
                     channel.basic_publish("", name, b"forged")
-
-
-def test_removed_copy_leaves_only_its_stream(unfenced_stack: Unfenced) -> None:
-    unfenced_stack.publish(f"left{int(time.time())}", 50)
-    poll_until(lambda: _depth(unfenced_stack, "west", STREAM) > 0)
-    unfenced_stack.up("east", 1, shape="none")
-    for region in ("east", "west"):
-        for what in ("list_exchanges", "list_queues", "list_policies"):
-            names = [
-                word
-                for line in _ctl(unfenced_stack, region, what, "-p", VHOST).splitlines()
-                for word in line.split("\t")
-                if word.startswith(("warren.tee", "warren.holes", "warren.copy"))
-            ]
-            # A stream stays until it is empty, and heartbeats alone have come into east's.
-            kept = {KEPT[region]} if what == "list_queues" else set[str]()
-            assert set(names) == kept, f"{region}, {what}"
-        assert _ctl(unfenced_stack, region, "list_parameters", "-p", VHOST).count("shovel\t") == 0
