@@ -2,6 +2,8 @@
 
 from tests.brokers.cluster import make_bodies
 from tests.brokers.links.following import run_three_regions
+from tests.brokers.links.minority import count_own_shovels, wait_until_shovels_stop
+from tests.brokers.preloading import add_preload
 from tests.brokers.waiting import wait_for_value, wait_until
 
 _LIST_SHOVELS = """
@@ -77,7 +79,7 @@ def test_a_closed_region_that_lost_two_brokers_runs_no_link_when_one_returns(tmp
             return {name for broker in brokers for name in broker.evaluate(_LIST_RUNNING)}
 
         wait_until(lambda: "warren.shovel.asia.billing" in list_links(), list_links)
-        survivor = max(west.brokers, key=lambda broker: len(broker.evaluate(_LIST_RUNNING)))
+        survivor = max(west.brokers, key=count_own_shovels)
         returning, lost = (broker for broker in west.brokers if broker is not survivor)
         # The store's leader runs the worker, which would stop the links even without a majority.
         wait_until(lambda: lost.evaluate(_TAKE_THE_LEAD))
@@ -88,10 +90,12 @@ def test_a_closed_region_that_lost_two_brokers_runs_no_link_when_one_returns(tmp
         regions.cut(west)
         regions.primary, regions.epoch = east, regions.epoch + 1
         regions.tell_role(east)
-        assert list_links()
+        wait_until_shovels_stop(survivor)
 
+        add_preload(returning)
         returning.start()
         returning.wait_until_started()
+        assert count_own_shovels(survivor)
         regions.heal()
         wait_for_value(list_links, set())
         bodies = make_bodies("east", 20)

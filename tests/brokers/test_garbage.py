@@ -7,10 +7,10 @@ import subprocess
 
 from tests.brokers.broker import find_free_port
 from tests.brokers.image import build_command
+from tests.brokers.preloading import add_preload
 from tests.brokers.waiting import SECONDS, wait_for_value
 from warren.components.rabbitmq.broker.configuration import render_inter_node_tls
-from warren.components.rabbitmq.broker.names import CONFIG_DIRECTORY, DIST_DIRECTORY
-from warren.components.rabbitmq.broker.preload import render_preload_files
+from warren.components.rabbitmq.broker.names import DIST_DIRECTORY
 from warren.lab.pki import CertificateAuthority
 
 # Prints the most MiB that a process of either end refers to, after a burst and many small messages.
@@ -75,8 +75,7 @@ def test_a_memory_alarm_ends_when_only_dead_messages_cause_it(plain):
     def count_in_log(text: str) -> int:
         return plain.broker.read_log().count(text)
 
-    for name, text in render_preload_files(trusts_client_ca=False).items():
-        (plain.broker.directory / name).write_text(text.replace(CONFIG_DIRECTORY, "/mnt"))
+    add_preload(plain.broker)
     try:
         plain.evaluate(_HOLD_DEAD_MESSAGES)
         wait_for_value(lambda: count_in_log("memory resource limit alarm set"), 1)

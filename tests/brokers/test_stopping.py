@@ -6,10 +6,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pika
 import pytest
 
+from tests.brokers.preloading import add_preload
 from tests.brokers.regions import RELEASE, Region, Regions
 from tests.brokers.waiting import SECONDS, wait_until
-from warren.components.rabbitmq.broker.names import CONFIG_DIRECTORY
-from warren.components.rabbitmq.broker.preload import render_preload_files
 
 QUEUE = "orders"
 _AWAIT = "warren_broker_stop:await_peers(Seconds)"
@@ -39,8 +38,7 @@ def region(tmp_path_factory):
         with found.channel() as channel:
             channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": "quorum"})
         for broker in found.brokers:
-            for name, text in render_preload_files(trusts_client_ca=False).items():
-                (broker.directory / name).write_text(text.replace(CONFIG_DIRECTORY, "/mnt"))
+            add_preload(broker)
             broker.evaluate('file:eval("/mnt/preload.eval")')
         yield found
 

@@ -321,7 +321,9 @@ def render_config_files(
         ),
         "inter_node_tls.config": render_inter_node_tls(),
         **render_preload_files(
-            trusts_client_ca=broker.client_ca is not None, guards_vhosts=_needs_vhost_guard(broker)
+            trusts_client_ca=broker.client_ca is not None,
+            guards_vhosts=_needs_vhost_guard(broker),
+            awaits_shovels=broker.is_at_least(4, 3),
         ),
     }
 
