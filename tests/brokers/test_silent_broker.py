@@ -5,9 +5,10 @@ from tests.brokers.synchronous import is_confirmed
 from tests.brokers.waiting import wait_until
 
 _LEAD = """
-{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)),
-Members = [{Cluster, node()} || Cluster <- [element(1, amqqueue:get_pid(Queue))
-                                            | lists:map(fun binary_to_atom/1, Others)]],
+Queues = [element(1, amqqueue:get_pid(Queue)) || Queue <- rabbit_amqqueue:list(),
+                                                 lists:member(element(4, amqqueue:get_name(Queue)), Names)],
+true = length(Queues) =:= length(Names),
+Members = [{Cluster, node()} || Cluster <- Queues ++ lists:map(fun binary_to_atom/1, Others)],
 [ra:transfer_leadership(Member, Member) || Member <- Members],
 lists:all(fun(Member) -> element(3, ra:members(Member)) =:= Member end, Members)
 """
@@ -41,8 +42,10 @@ def test_a_confirm_does_not_wait_for_a_silent_broker_that_led_another_queue(tmp_
         pair.synchronize()
         east.declare("sync.payments", "orders")
         stores = ["rabbitmq_metadata", "warren_replicas"]
-        wait_until(lambda: first.evaluate(_LEAD, Name="sync.payments", Others=stores))
-        wait_until(lambda: silent.evaluate(_LEAD, Name="orders", Others=[]))
+        # No election would take the queue of west's requests from the silent broker.
+        queues = ["sync.payments", "warren.replication.west"]
+        wait_until(lambda: first.evaluate(_LEAD, Names=queues, Others=stores))
+        wait_until(lambda: silent.evaluate(_LEAD, Names=["orders"], Others=[]))
         east.publish("orders", [b"order"])
         west.catch_up(east)
         pair.cut(west)
