@@ -20,6 +20,7 @@ from warren.clients.streams import forward_port
 from warren.components.shared.erlang_archive import ARCHIVE_SUFFIX, pack_modules
 
 PODS = [f"rabbitmq-{number}" for number in range(3)]
+_DECLARED = ("name", "namespace", "labels", "annotations")
 
 
 def agent_login(estate: Estate, region: str) -> Login:
@@ -69,10 +70,13 @@ def update_agent_code_and_back(estate: Estate, regions: list[str]) -> None:
     def deploy(help_text: str) -> None:
         archive = pack_modules("warren_agent", modules | {module: source.replace(own, help_text)})
         for api in apis.values():
-            keys = api.request("GET", config.path())["data"]
-            removed = {key: None for key in keys if key.endswith(ARCHIVE_SUFFIX)}
-            patch = {"data": removed | archive}
-            api.request("PATCH", config.path(), patch, "application/strategic-merge-patch+json")
+            live = api.request("GET", config.path())
+            kept = {
+                key: text for key, text in live["data"].items() if not key.endswith(ARCHIVE_SUFFIX)
+            }
+            metadata = {key: live["metadata"][key] for key in _DECLARED if key in live["metadata"]}
+            # As the engine does it. A later update would conflict with another manager's patch.
+            api.apply(config, live | {"metadata": metadata, "data": kept | archive})
         # The kubelet looks at a mounted ConfigMap about once a minute.
         poll_until(
             lambda: all(help_text in fetch_agent_page(estate, *one, "/metrics") for one in agents)
