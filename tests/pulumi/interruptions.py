@@ -7,6 +7,7 @@ import signal
 import subprocess
 from pathlib import Path
 
+from tests.pulumi import checkpoints
 from tests.pulumi.failures import shorten_output
 
 
@@ -16,7 +17,7 @@ def start_update(directory: Path, environment: dict, *, is_killed=False):
     with subprocess.Popen(
         ["pulumi", "up", "--yes", "--skip-preview", "--non-interactive"],
         cwd=directory,
-        env=environment,
+        env=environment | checkpoints.AFTER_EACH_STEP,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,

@@ -60,10 +60,7 @@ class Newcomer:
 
     def start_update(self, *, is_killed=False, **arguments):
         self.write_program(**arguments)
-        environment = self.site.environment | (
-            {"PULUMI_SKIP_CHECKPOINTS": "false"} if is_killed else {}
-        )
-        return start_update(self.stack.directory, environment, is_killed=is_killed)
+        return start_update(self.stack.directory, self.site.environment, is_killed=is_killed)
 
     def await_warning(self, text):
         poll_until(lambda: text in self.site.kubectl("east", "get", "events"))

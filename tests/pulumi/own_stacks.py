@@ -18,7 +18,7 @@ import pika
 import yaml
 
 from tests.lab.waiting import poll_until
-from tests.pulumi import lab_defaults
+from tests.pulumi import checkpoints, lab_defaults
 from tests.pulumi.failures import shorten_output
 from tests.support.paths import ROOT
 from warren.lab.parts import fetch_kubernetes
@@ -41,6 +41,7 @@ class Site:
             "PULUMI_BACKEND_URL": f"file://{directory / 'state'}",
             "PULUMI_CONFIG_PASSPHRASE": "of the test",
             "PULUMI_SKIP_UPDATE_CHECK": "true",
+            **checkpoints.AT_THE_END,
         }
 
     def copy_kubeconfig(self, lab_kubeconfig: Path) -> None:

@@ -7,6 +7,7 @@ from pathlib import Path
 import yaml
 
 from tests.lab.replication.estate import USER
+from tests.pulumi import checkpoints
 from tests.pulumi.conftest import REGIONS
 from tests.pulumi.team import Team
 from tests.support.pages import read_blocks
@@ -43,7 +44,7 @@ def start_team(directory: Path) -> Generator[Team]:
     try:
         lab.up(REGIONS, [DEFAULT_RABBITMQ, MONITORING])
         team = Team(directory, lab)
-        team.environment["PULUMI_SKIP_CONFIRMATIONS"] = "true"
+        team.environment |= {"PULUMI_SKIP_CONFIRMATIONS": "true", **checkpoints.AFTER_EACH_STEP}
         stack_file = build_stack_file(lab.kubeconfig)
         (team.directory / "Pulumi.shop.yaml").write_text(stack_file)
         yield team

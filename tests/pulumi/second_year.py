@@ -50,7 +50,6 @@ class SecondYear:
     def __init__(self, lab, site, series="4.3", release=None):
         self.lab, self.site, self.stack, self.release = lab, site, OwnStack(site, "shop"), release
         self.clusters, self.roles, self.is_monitored = {"east": name_series(series)}, None, False
-        site.environment["PULUMI_SKIP_CHECKPOINTS"] = "true"
 
     def write_program(self):
         permissions = dict.fromkeys(("configure", "write", "read"), "^(?!warren[.]).*")

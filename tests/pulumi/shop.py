@@ -80,8 +80,6 @@ class Shop:
         self.clusters = {"east": {}, "west": {}, "asia": {}}
         self.queues, self.links = {"orders": {}, "billing": {}, "backlog": {}}, ["orders"]
         self.epoch, self._numbers = 1, itertools.count()
-        # Writing the state after each step is slow, and matters only if that ends early.
-        site.environment["PULUMI_SKIP_CHECKPOINTS"] = "true"
 
     def write_program(self):
         permissions = dict.fromkeys(("configure", "write", "read"), "^(?!warren[.]|federation: ).*")
@@ -98,8 +96,7 @@ class Shop:
 
     def start_update(self, *, is_killed=False):
         self.write_program()
-        environment = self.site.environment | {"PULUMI_SKIP_CHECKPOINTS": "false"}
-        return start_update(self.stack.directory, environment, is_killed=is_killed)
+        return start_update(self.stack.directory, self.site.environment, is_killed=is_killed)
 
     def deploy(self):
         self.update()

@@ -17,6 +17,7 @@ import yaml
 from tests.lab.consuming import drain_deliveries
 from tests.lab.fenced import Roles
 from tests.lab.waiting import poll_until
+from tests.pulumi import checkpoints
 from tests.pulumi.conftest import ROOT
 from tests.pulumi.failures import shorten_output
 from tests.support.dev import config_without_monitoring
@@ -84,6 +85,7 @@ class Team(Roles):
             "PULUMI_BACKEND_URL": f"file://{base / 'state'}",
             "PULUMI_CONFIG_PASSPHRASE": "of the test",
             "PULUMI_SKIP_UPDATE_CHECK": "true",
+            **checkpoints.AT_THE_END,
             "RUNNER_TEMP": str(base),
             "GITHUB_STEP_SUMMARY": str(base / "summary.md"),
         }

@@ -83,7 +83,6 @@ def test_a_program_of_0_8_0_fails_over_by_its_first_update_and_is_then_upgraded(
 
 def test_a_stack_files_failover_holds_a_larger_disk(tmp_path_factory, tmp_path):
     team = SmallTeam(tmp_path_factory.mktemp("team"), Lab(tmp_path_factory.mktemp("pair")))
-    team.environment["PULUMI_SKIP_CHECKPOINTS"] = "true"  # faster, and no update is killed
     with team.running({"east": 1, "west": 1}):
         team.lab.cut("east")
         team.set_config(

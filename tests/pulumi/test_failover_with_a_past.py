@@ -92,7 +92,6 @@ def test_a_stack_file_fails_over_after_two_switchovers_and_a_broken_update(
 ):
     team = SmallTeam(tmp_path_factory.mktemp("team"), Lab(tmp_path_factory.mktemp("pair")))
     team.file.write_text(team.file.read_text().replace("epoch: 1", "epoch: 3"))
-    team.environment["PULUMI_SKIP_CHECKPOINTS"] = "true"  # faster, and no update is killed
     with team.running({"east": 1, "west": 1}):
         site, warren = Site(tmp_path, team.lab.kubeconfig), f".venv/bin/warren {{}} --stack {STACK}"
         for name in ("west", "east"):

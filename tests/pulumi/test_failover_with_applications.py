@@ -66,7 +66,6 @@ class Platform:
         self.lab, self.site, self.stack = lab, site, OwnStack(site, "shop")
         defaults = {"USER": "worker", "IS_PREPARED": True, "APPLICATIONS": {}, "HAS_GROUP": False}
         self.values = {"REGIONS": REGIONS, "CHART": "", "LATE_USERS": [], **defaults, **values}
-        site.environment["PULUMI_SKIP_CHECKPOINTS"] = "true"  # faster, and no update is killed
         self.set_roles({"primary": "east", "standby[0]": "west"})
 
     def edit(self, release=None, **values):

@@ -8,6 +8,7 @@ import sys
 
 import pytest
 
+from tests.pulumi import checkpoints
 from tests.pulumi.conftest import REGIONS, ROOT, needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import OwnStack, consume, name_messages, publish
@@ -23,7 +24,7 @@ def test_the_readmes_commands_fail_its_program_over_and_no_confirmed_message_is_
     lab, site = start_site(*REGIONS)
     (program,) = read_blocks("README.md", "python")
     stack = OwnStack(site, "shop", has_stack=False)
-    site.environment |= {"PULUMI_SKIP_CONFIRMATIONS": "true", "PULUMI_SKIP_CHECKPOINTS": "true"}
+    site.environment |= {"PULUMI_SKIP_CONFIRMATIONS": "true", **checkpoints.AFTER_EACH_STEP}
 
     def run(script):
         return site.run("bash", "-e", "-c", script, cwd=stack.directory)
