@@ -82,7 +82,7 @@ test-smoke: venv
 test-brokers-quick: venv
 	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes tests/brokers/deployed/test_clients.py \
 		tests/brokers/deployed/test_logins.py \
-		tests/brokers/test_stream_readers.py \
+		tests/brokers/test_stream_readers.py tests/brokers/test_silent_broker.py \
 		--ignore tests/brokers/links/test_links.py
 
 test-brokers: venv ## the plugin and the links in bare brokers on loopback, without Kubernetes

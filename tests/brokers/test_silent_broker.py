@@ -1,5 +1,8 @@
 """One of the primary's brokers goes silent, and the other brokers have not given it up yet."""
 
+import contextlib
+
+from tests.brokers.cluster import Cluster
 from tests.brokers.regions import run_regions
 from tests.brokers.synchronous import is_confirmed
 from tests.brokers.waiting import wait_until
@@ -21,6 +24,11 @@ _ELECT = """
 {ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)),
 Member = {element(1, amqqueue:get_pid(Queue)), node()},
 maps:get(state, ra:key_metrics(Member)) =:= leader orelse ra:trigger_election(Member) =/= ok
+"""
+_WATCH = """
+Watchers = warren_replication_watcher:watch(<<"orders">>, {orders, hd(nodes())}, 0,
+                                            warren_replication_watcher:new()),
+element(1, warren_replication_watcher:list_changed(Watchers))
 """
 
 
@@ -57,3 +65,13 @@ def test_a_confirm_does_not_wait_for_a_silent_broker_that_led_another_queue(tmp_
             assert "{erpc,timeout}" not in first.read_log()
             west.catch_up(east)
             assert west.replica(east)["messages"] == 2
+
+
+def test_a_sender_does_not_wait_for_a_silent_broker_to_start_its_watcher(tmp_path):
+    with contextlib.closing(Cluster("east", tmp_path, 2)) as east:
+        _keep_silent_brokers(east)
+        east.start()
+        east.wait_until_started()
+        first, silent = east.brokers
+        with silent.freeze():
+            assert first.evaluate(_WATCH) == ["orders"]

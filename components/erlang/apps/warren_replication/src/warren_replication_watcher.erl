@@ -47,14 +47,37 @@ list_changed(Watchers) ->
                         end
                 end, {[], #{}}, Requests).
 
--spec send_request(node(), none | pid(), list()) -> {pid(), reference()}.
-send_request(Node, none, New) -> send_request(Node, spawn(Node, ?MODULE, run, [self()]), New);
+-spec send_request(node(), none | pid(), list()) -> error | {pid(), reference()}.
+send_request(Node, none, New) ->
+    maybe
+        {ok, Process} ?= start_watcher(Node),
+        send_request(Node, Process, New)
+    end;
 send_request(_, Process, New) ->
     Alias = monitor(process, Process, [{alias, reply_demonitor}]),
     Process ! {list, Alias, lists:reverse(New)},
     {Process, Alias}.
 
--spec await_reply({pid(), reference()}, integer()) -> error | {pid(), [id()]}.
+%% spawn/4 would wait for a silent broker until the cluster gives that broker up. A process that starts too
+%% late watches nothing, and ends with the sender.
+-spec start_watcher(node()) -> error | {ok, pid()}.
+start_watcher(Node) -> await_start(spawn_request(Node, ?MODULE, run, [self()], [])).
+
+-spec await_start(reference()) -> error | {ok, pid()}.
+await_start(Request) ->
+    receive
+        {spawn_reply, Request, ok, Process} -> {ok, Process};
+        {spawn_reply, Request, error, _} -> error
+    after ?TIMEOUT ->
+            case spawn_request_abandon(Request) of
+                true -> error;
+                %% The reply has just come.
+                false -> await_start(Request)
+            end
+    end.
+
+-spec await_reply(error | {pid(), reference()}, integer()) -> error | {pid(), [id()]}.
+await_reply(error, _) -> error;
 await_reply({Process, Alias}, Deadline) ->
     receive
         {Alias, Ids} -> {Process, Ids};
