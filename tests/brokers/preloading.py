@@ -6,9 +6,8 @@ from warren.components.rabbitmq.broker.preload import render_preload_files
 
 def add_preload(broker) -> None:
     """Writes /mnt/preload.eval, which the broker evaluates at its next start."""
-    if "rabbitmq_shovel" not in broker.plugins:
-        broker.plugins.append("rabbitmq_shovel")
+    broker.plugins += sorted({"rabbitmq_federation", "rabbitmq_shovel"} - set(broker.plugins))
     broker.directory.mkdir(exist_ok=True)
-    for name, text in render_preload_files(trusts_client_ca=False, awaits_shovels=True).items():
+    for name, text in render_preload_files(trusts_client_ca=False, awaits_links=True).items():
         (broker.directory / name).write_text(text.replace(CONFIG_DIRECTORY, "/mnt"))
     broker.environment["ERL_AFLAGS"] = "-s file eval /mnt/preload.eval"

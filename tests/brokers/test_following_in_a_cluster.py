@@ -2,7 +2,7 @@
 
 from tests.brokers.cluster import make_bodies
 from tests.brokers.links.following import run_three_regions
-from tests.brokers.links.minority import count_own_shovels, wait_until_shovels_stop
+from tests.brokers.links.minority import count_own_links, wait_until_links_stop
 from tests.brokers.preloading import add_preload
 from tests.brokers.waiting import wait_for_value, wait_until
 
@@ -21,6 +21,22 @@ _LIST_RUNNING = """
 [Name || {{_, <<"warren.shovel.", _/binary>> = Name}, _, {running, _}, _, _} <- rabbit_shovel_status:status()]
 ++ [proplists:get_value(upstream, Link) || Link <- rabbit_federation_status:status(),
                                            proplists:get_value(status, Link) =:= running]
+"""
+
+_PAUSE_WORKER = """
+#{running := Running} = sys:get_state(warren_replication_coordinator),
+[Worker] = [Process || {{_, {warren_replication_primary_links, _, _}}, Process} <- maps:to_list(Running)],
+Caller = self(),
+register(pause, spawn(fun() -> Caller ! erlang:suspend_process(Worker), receive resume -> ok end end)),
+receive true -> ok end
+"""
+
+_DELETE_UNNOTICED = """
+[warren_replication_metadata:delete_parameter(<<"/">>, Component, Name)
+ || Component <- [<<"shovel">>, <<"federation-upstream">>],
+    Template <- rabbit_runtime_parameters:list_component(<<"warren-primary-", Component/binary>>),
+    {name, Name} <- Template],
+ok
 """
 
 
@@ -79,7 +95,7 @@ def test_a_closed_region_that_lost_two_brokers_runs_no_link_when_one_returns(tmp
             return {name for broker in brokers for name in broker.evaluate(_LIST_RUNNING)}
 
         wait_until(lambda: "warren.shovel.asia.billing" in list_links(), list_links)
-        survivor = max(west.brokers, key=count_own_shovels)
+        survivor = max(west.brokers, key=count_own_links)
         returning, lost = (broker for broker in west.brokers if broker is not survivor)
         # The store's leader runs the worker, which would stop the links even without a majority.
         wait_until(lambda: lost.evaluate(_TAKE_THE_LEAD))
@@ -90,14 +106,30 @@ def test_a_closed_region_that_lost_two_brokers_runs_no_link_when_one_returns(tmp
         regions.cut(west)
         regions.primary, regions.epoch = east, regions.epoch + 1
         regions.tell_role(east)
-        wait_until_shovels_stop(survivor)
+        wait_until_links_stop(survivor)
 
         add_preload(returning)
         returning.start()
         returning.wait_until_started()
-        assert count_own_shovels(survivor)
+        assert count_own_links(survivor)
         regions.heal()
         wait_for_value(list_links, set())
         bodies = make_bodies("east", 20)
         regions.asia.publish("", bodies, "billing")
         receive(east, "invoices", bodies)
+
+
+def test_a_closed_region_stops_the_links_whose_parameters_went_unnoticed(tmp_path):
+    with run_three_regions(tmp_path) as regions:
+        east, west = regions.primary, regions.standby
+        wait_until(lambda: "warren.shovel.asia.billing" in east.evaluate(_LIST_RUNNING))
+        east.evaluate(_PAUSE_WORKER)
+        east.evaluate(_DELETE_UNNOTICED)
+        regions.primary, regions.epoch = west, regions.epoch + 1
+        regions.tell_role(east)
+        wait_until(lambda: east.evaluate("warren_replication_role:read_openness()") == "closed")
+        assert "warren.shovel.asia.billing" in east.evaluate(_LIST_RUNNING)
+
+        east.evaluate("pause ! resume")
+        wait_for_value(lambda: east.evaluate(_LIST_RUNNING), [])
+        wait_until(lambda: "which ran without its parameter" in east.broker.read_log())

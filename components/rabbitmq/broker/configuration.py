@@ -323,7 +323,7 @@ def render_config_files(
         **render_preload_files(
             trusts_client_ca=broker.client_ca is not None,
             guards_vhosts=_needs_vhost_guard(broker),
-            awaits_shovels=broker.is_at_least(4, 3),
+            awaits_links=broker.is_at_least(4, 3),
         ),
     }
 

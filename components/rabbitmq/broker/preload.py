@@ -14,14 +14,14 @@ STOP_MODULE = "warren_broker_stop"
 
 
 def render_preload_files(
-    *, trusts_client_ca: bool, guards_vhosts: bool = False, awaits_shovels: bool = False
+    *, trusts_client_ca: bool, guards_vhosts: bool = False, awaits_links: bool = False
 ) -> dict[str, str]:
     """Returns `preload.eval`, and the modules that it compiles and starts."""
     starts = {client_ca.MODULE: client_ca.START_ARGUMENTS} if trusts_client_ca else {}
     if guards_vhosts:
         starts["warren_broker_logins"] = ""
-    if awaits_shovels:
-        starts["warren_broker_shovels"] = ""
+    if awaits_links:
+        starts["warren_broker_links"] = ""
     starts |= {
         "warren_broker_external": "",
         "warren_broker_garbage": "",
