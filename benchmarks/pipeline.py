@@ -206,22 +206,24 @@ class WorkflowFailover:
         )
 
 
-def measure_workflow_failover(repository: Repository, lab: Lab) -> WorkflowFailover:
-    """Cuts off east while a client publishes, and runs the failover workflow. East stays cut off.
+def measure_workflow_failover(
+    repository: Repository, lab: Lab, *, lost: str = "east", to: str = "west"
+) -> WorkflowFailover:
+    """Cuts off the primary while a client publishes, and runs the failover workflow. `lost` stays cut off.
 
     The client's first `FIRST_MESSAGES` messages are confirmed one preview before the cut.
     """
     settings = repository.read_json("client --user producer --show-secrets")
     with run_example_client(settings, MESSAGE_PREFIX) as client:
-        _wait_for_confirm(lambda: len(client.confirmed) >= FIRST_MESSAGES, "east")
+        _wait_for_confirm(lambda: len(client.confirmed) >= FIRST_MESSAGES, lost)
         began = time.monotonic()
         repository.run("pulumi preview --stack prod --non-interactive")
         preview = time.monotonic() - began
-        lab.cut("east")
+        lab.cut(lost)
         time.sleep(6)  # a region counts as unreachable after 5 s
-        run = repository.run_workflow("failover", to="west", lost="east")
+        run = repository.run_workflow("failover", to=to, lost=lost)
         choice, update = run.find_step("Choose how to fail over"), run.find_step("Fail over")
-        _wait_for_confirm(lambda: client.first_confirm_after(choice.began) is not None, "west")
+        _wait_for_confirm(lambda: client.first_confirm_after(choice.began) is not None, to)
         first = client.first_confirm_after(choice.began) or choice.began
     return WorkflowFailover(
         run, preview, update.began - choice.began, first - choice.began, update.ended - update.began

@@ -127,6 +127,11 @@ def test_a_name_in_latin_1_stops_no_failover_and_no_update(team):
     team.connect("west", "late").close()
     assert (team.takes("east"), team.takes("west")) == (False, True)
 
+    epoch = team.fence("west")["epoch"]
+    team.set_config({"dr.primary": "west", "dr.standby[0]": "east", "dr.epoch": epoch})
+    team.run(UP)
+    assert [one["to"] for one in team.promotions()] == ["west"]
+
     team.wait_for_voters()
     team.run(f".venv/bin/warren pause --stack {STACK}")
     with team.losing("west", "east", "command"):

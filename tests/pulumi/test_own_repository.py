@@ -16,7 +16,12 @@ import pytest
 import yaml
 
 from benchmarks.application import run_example_client
-from benchmarks.pipeline import FIRST_MESSAGES, MESSAGE_PREFIX, Repository
+from benchmarks.pipeline import (
+    FIRST_MESSAGES,
+    MESSAGE_PREFIX,
+    Repository,
+    measure_workflow_failover,
+)
 from benchmarks.traffic import drain_queue
 from benchmarks.workflow_runner import Interruption, WorkflowRun
 from tests.lab.waiting import poll_until
@@ -108,6 +113,21 @@ def read_proposed_roles(repository: Repository, run: WorkflowRun) -> dict[str, o
     return {key: roles.get(key) for key in ROLES}
 
 
+def read_status(repository: Repository) -> dict:
+    return json.loads(repository.run(".venv/bin/warren status --stack prod --json || true"))
+
+
+def receive_all(repository: Repository, region: str, prefix: str, count: int) -> None:
+    outputs = parse_stack_outputs(repository.read_json("outputs --show-secrets"))
+    missing = {f"{prefix}-{number}" for number in range(count)}
+
+    def has_all() -> bool:
+        missing.difference_update(drain_queue(outputs, region))
+        return not missing
+
+    poll_until(has_all, lambda: missing)
+
+
 def test_new_project_passes_the_linters_and_names_nothing_of_the_checkout(
     repository: Repository,
 ) -> None:
@@ -170,27 +190,16 @@ def test_failover_succeeds_beside_the_lock_and_deploys_nothing(
     repository: Repository, lab: Lab
 ) -> None:
     settings = repository.read_json("client --user producer --show-secrets")
-    with run_example_client(settings, MESSAGE_PREFIX) as client:
+    with run_example_client(settings, "locked") as client:
         poll_until(lambda: len(client.confirmed) >= FIRST_MESSAGES)
     count = len(client.confirmed)
 
-    def count_replicated() -> int:
-        status = repository.run(".venv/bin/warren status --stack prod --json || true")
-        return json.loads(status)["failover"]["west"]["replica"]["messages"]
-
-    poll_until(lambda: count_replicated() >= count)
+    poll_until(lambda: read_status(repository)["failover"]["west"]["replica"]["messages"] >= count)
     lab.cut("east")
     run = repository.run_workflow("failover", to="west", lost="east")
     print(run.find_step("Fail over by the command").output)
     assert read_proposed_roles(repository, run) == ROLES
-    outputs = parse_stack_outputs(repository.read_json("outputs --show-secrets"))
-    missing = {f"{MESSAGE_PREFIX}-{number}" for number in range(count)}
-
-    def has_all() -> bool:
-        missing.difference_update(drain_queue(outputs, "west"))
-        return not missing
-
-    poll_until(has_all, lambda: missing)
+    receive_all(repository, "west", "locked", count)
     assert count_locks(repository) == 1
     assert "invoices" not in repository.run("pulumi stack export --stack prod --show-secrets")
 
@@ -204,3 +213,25 @@ def test_failover_by_an_update_removes_the_lock_that_is_named(
     assert read_proposed_roles(repository, run) == ROLES
     assert count_locks(repository) == 0
     assert "west has opened" in repository.run("pulumi stack output --stack prod warren_failover")
+
+
+def test_without_a_lock_the_failover_is_an_update_that_delivers_the_messages(
+    repository: Repository, lab: Lab
+) -> None:
+    """East has returned as the standby."""
+    lab.heal("east")
+    repository.run(
+        "pulumi config set-all --stack prod --path --plaintext warren:dr.primary=west "
+        "--plaintext 'warren:dr.standby[0]=east' --plaintext warren:dr.epoch=2"
+    )
+    repository.push()
+    repository.deploy()
+    poll_until(
+        lambda: read_status(repository)["verdict"] == "healthy", lambda: read_status(repository)
+    )
+
+    measured = measure_workflow_failover(repository, lab, lost="west", to="east")
+    print(measured.describe(), measured.run.find_step("Fail over").output, sep="\n")
+    receive_all(repository, "east", MESSAGE_PREFIX, FIRST_MESSAGES)
+    roles = {"primary": "east", "standby": ["west"], "epoch": 3, "lost": ["west"]}
+    assert read_proposed_roles(repository, measured.run) == roles

@@ -74,7 +74,7 @@ def test_the_readmes_program_fails_over_with_monitoring_and_config_maps_that_cha
     stack.write_text(
         f'{mutable}\nmq.Monitoring("east", cluster=east)\nmq.Monitoring("west", cluster=west)\n'
     )
-    site.environment["PULUMI_SKIP_CONFIRMATIONS"] = "true"
+    site.environment |= {"PULUMI_SKIP_CONFIRMATIONS": "true", **checkpoints.AFTER_EACH_STEP}
     site.run("bash", "-e", "-c", DEPLOY, cwd=stack.directory)
     users, orders = stack.read_outputs()["credentials"], name_messages("order")
     publish(users["east"]["shop"], "east", "orders", "new", orders)

@@ -7,7 +7,7 @@ import shutil
 
 import pytest
 
-from tests.lab.automatic.estate import is_confirmed
+from tests.lab.automatic.estate import WITNESS, is_confirmed
 from tests.lab.waiting import poll_until
 
 pytestmark = [
@@ -18,7 +18,10 @@ pytestmark = [
 
 
 def test_a_primary_with_frozen_agents_stops_confirming_to_ldap_and_http_users(voters):
-    primary, standby = voters.sides()
+    primary, standby = "east", "west"  # East has three brokers.
+    if voters.sides()[0] != primary:
+        voters.up(primary, voters.role(WITNESS)["epoch"] + 1)
+        voters.settle()
     logins = [(server.user, server.password) for server in voters.login_servers]
     with contextlib.ExitStack() as stack:
         channels = [stack.enter_context(voters.channel(primary, *login)) for login in logins]
