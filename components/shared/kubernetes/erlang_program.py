@@ -75,9 +75,10 @@ def render_restart_loop(code: str, compiled: str, command: str, *, on_exit: str 
         on_exit: a shell command to run after the program has exited, or has failed to compile.
     """
     # A shell with process number 1 ends by no signal that it does not catch, and waits for no child then.
+    # Erlang drops a signal while it boots, so the shell repeats the signal.
     return f"""
 run() {{ "$@" & child=$!; wait $child; }}
-trap 'kill $child; wait $child; exit 0' TERM INT
+trap 'while kill $child 2>/dev/null; do sleep 1; done & wait $child; exit 0' TERM INT
 while :; do
   run env ERL_FLAGS= escript {code}/compile.escript {compiled} &&
     run {command}
