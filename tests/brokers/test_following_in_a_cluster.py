@@ -122,14 +122,16 @@ def test_a_closed_region_that_lost_two_brokers_runs_no_link_when_one_returns(tmp
 def test_a_closed_region_stops_the_links_whose_parameters_went_unnoticed(tmp_path):
     with run_three_regions(tmp_path) as regions:
         east, west = regions.primary, regions.standby
-        wait_until(lambda: "warren.shovel.asia.billing" in east.evaluate(_LIST_RUNNING))
+        links = {"warren.shovel.asia.billing": "shovel", "asia": "federation-upstream"}
+        wait_until(lambda: links.keys() <= set(east.evaluate(_LIST_RUNNING)))
         east.evaluate(_PAUSE_WORKER)
         east.evaluate(_DELETE_UNNOTICED)
         regions.primary, regions.epoch = west, regions.epoch + 1
         regions.tell_role(east)
         wait_until(lambda: east.evaluate("warren_replication_role:read_openness()") == "closed")
-        assert "warren.shovel.asia.billing" in east.evaluate(_LIST_RUNNING)
+        assert links.keys() <= set(east.evaluate(_LIST_RUNNING))
 
         east.evaluate("pause ! resume")
         wait_for_value(lambda: east.evaluate(_LIST_RUNNING), [])
-        wait_until(lambda: "which ran without its parameter" in east.broker.read_log())
+        lines = [f"stopped the {kind} {name} in vhost /, which ran" for name, kind in links.items()]
+        wait_until(lambda: all(line in east.broker.read_log() for line in lines))

@@ -16,7 +16,7 @@
 -define(INTERVAL, 250).
 -define(TIMEOUT, 90_000).
 
-%% Before the recovery, in which queues and exchanges ask for their links.
+%% Queues ask for their links in the recovery, and exchanges after the recovery.
 -rabbit_boot_step({warren_federation_owners,
                    [{description, "warren's wait for stopped federation links"},
                     {mfa, {?MODULE, await_owners, [federation]}},
@@ -63,8 +63,13 @@ list_links(federation) ->
     [AnyName, AnyPath] = khepri_path:from_string("/*/**"),
     Pattern = rabbit_db_msup:khepri_mirrored_supervisor_path(AnyName, AnyPath),
     [Link || {ok, Records} <- [rabbit_khepri:get_many(Pattern)],
-             _ := {mirrored_sup_childspec, {Supervisor, _} = Link, _, _} <- Records,
-             lists:member(Supervisor, ?FEDERATION)].
+             _ := {mirrored_sup_childspec, {Supervisor, Id} = Link, _, _} <- Records,
+             lists:member(Supervisor, ?FEDERATION), is_declared(element(2, Id))].
+
+%% A link's record can outlive its exclusive queue, and that link never runs again.
+-spec is_declared({resource, binary(), exchange | queue, binary()}) -> boolean().
+is_declared({resource, _, exchange, _} = Name) -> rabbit_exchange:exists(Name);
+is_declared({resource, _, queue, _} = Name) -> rabbit_amqqueue:exists(Name).
 
 %% RabbitMQ itself takes over the link of an owner that is gone.
 -spec is_stopped(Supervisor :: module(), Id :: term()) -> boolean().
