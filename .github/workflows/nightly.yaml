@@ -42,7 +42,7 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install --yes debian-archive-keyring php-cli php-amqp php-symfony-amqp-messenger \
-            php-symfony-event-dispatcher
+            php-symfony-event-dispatcher php-amqplib amqp-tools
       - name: Test
         run: >-
           sudo env "PATH=$PATH" PULUMI_SKIP_UPDATE_CHECK=true "WARREN_DRILL_REPORT=$WARREN_DRILL_REPORT"
