@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import queue
-import uuid
+import socket
+import ssl
 
 import pytest
-import stomp
 from rstream import AMQPMessage
 from rstream.exceptions import ServerError
 
@@ -23,35 +22,31 @@ from warren.components.settings.models.links.replication import VHOST as OWN_VHO
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 
-class StompClient(stomp.ConnectionListener):
+class StompClient:
+    """Speaks STOMP itself, since stomp.py 9.0 overlooks the end of a TLS connection."""
+
     def __init__(self, estate: Voters, region: str) -> None:
         where = estate.describe_client(region, "stomps")
-        address, self._answers = (where["host"], where["port"]), queue.Queue()
-        ca = estate.directory / "ca.crt"
-        ca.write_text(estate.outputs.ca)
-        self._connection = stomp.Connection12([address], vhost=VHOST, reconnect_attempts_max=1)
-        self._connection.set_ssl([address], ca_certs=str(ca))
-        self._connection.set_listener("answers", self)
-        self._connection.connect(USER, estate.outputs.users[USER])
-        self.is_admitted = self._answers.get(timeout=PATIENCE)
+        self._socket = ssl.create_default_context(cadata=estate.outputs.ca).wrap_socket(
+            socket.create_connection((where["host"], where["port"]), PATIENCE),
+            server_hostname=where["host"],
+        )
+        login = f"login:{USER}\npasscode:{estate.outputs.users[USER]}"
+        answer = self._exchange_frames(f"CONNECT\naccept-version:1.2\nhost:{VHOST}\n{login}\n\n")
+        self.is_admitted = answer.startswith(b"CONNECTED")
 
-    def on_connected(self, frame) -> None:
-        self._answers.put(True)
-
-    def on_receipt(self, frame) -> None:
-        self._answers.put(True)
-
-    def on_error(self, frame) -> None:
-        self._answers.put(False)
-
-    def on_disconnected(self) -> None:
-        self._answers.put(False)
+    def _exchange_frames(self, frame: str) -> bytes:
+        """Returns the broker's answer, which is empty if the connection has ended."""
+        answer = b""
+        with contextlib.suppress(ConnectionError, ssl.SSLError):
+            self._socket.sendall(f"{frame}\0".encode())
+            while b"\0" not in answer and (chunk := self._socket.recv(4096)):
+                answer += chunk
+        return answer.lstrip()
 
     def is_confirmed(self) -> bool:
-        with contextlib.suppress(stomp.exception.NotConnectedException, OSError):
-            self._connection.send(f"/exchange/{EXCHANGE}/a.b", "stomp", receipt=uuid.uuid4().hex)
-            return self._answers.get(timeout=PATIENCE)
-        return False
+        frame = f"SEND\ndestination:/exchange/{EXCHANGE}/a.b\nreceipt:sent\n\nstomp"
+        return self._exchange_frames(frame).startswith(b"RECEIPT")
 
 
 def test_the_witness_has_nothing_of_applications(voters):
