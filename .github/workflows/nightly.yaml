@@ -42,7 +42,7 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install --yes debian-archive-keyring php-cli php-amqp php-symfony-amqp-messenger \
-            php-symfony-event-dispatcher php-amqplib amqp-tools
+            php-symfony-event-dispatcher
       - name: Test
         run: >-
           sudo env "PATH=$PATH" PULUMI_SKIP_UPDATE_CHECK=true "WARREN_DRILL_REPORT=$WARREN_DRILL_REPORT"
@@ -81,6 +81,8 @@ jobs:
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
           pulumi-version: 3.272.0
+      - name: Install two of the clients
+        run: sudo apt-get update && sudo apt-get install --yes php-cli php-amqplib amqp-tools
       - run: make venv
       - run: sudo env "PATH=$PATH" 'WARREN_REQUIRE=root|pulumi' .venv/bin/python -m pytest tests/pulumi -m engine
 
