@@ -14,10 +14,12 @@ from rstream import Producer
 from tests.lab.messaging import VHOST
 from tests.support.patience import PATIENCE
 
+ENDED = "The connection has ended"
+
 
 @contextlib.contextmanager
 def connecting_device(where: dict[str, Any], ca: str) -> Generator[tuple[mqtt.Client, str]]:
-    """Yields an MQTT client, and what the region answered to it."""
+    """Yields an MQTT client, and what the region answered to it: `ENDED` for no answer."""
     answers = queue.Queue[str]()
     client = mqtt.Client(
         mqtt.CallbackAPIVersion.VERSION2, protocol=mqtt.MQTTv5, reconnect_on_failure=False
@@ -25,6 +27,7 @@ def connecting_device(where: dict[str, Any], ca: str) -> Generator[tuple[mqtt.Cl
     client.tls_set_context(ssl.create_default_context(cadata=ca))
     client.username_pw_set(where["username"], where["password"])
     client.on_connect = lambda _client, _data, _flags, reason, _more: answers.put(str(reason))
+    client.on_disconnect = lambda *_: answers.put(ENDED)
     client.connect(where["host"], where["port"])
     client.loop_start()
     try:

@@ -9,11 +9,10 @@ import ssl
 
 import pytest
 from rstream import AMQPMessage
-from rstream.exceptions import ServerError
 
 from tests.lab.automatic.estate import STREAM, WITNESS, Voters, is_confirmed
 from tests.lab.messaging import EXCHANGE, VHOST
-from tests.lab.protocols import connecting_device, make_stream_producer
+from tests.lab.protocols import ENDED, connecting_device, make_stream_producer
 from tests.lab.replication.estate import USER
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
@@ -128,8 +127,9 @@ def test_a_primary_with_frozen_agents_ends_and_refuses_mqtt_and_stream_clients(v
         publish_to_stream(voters, primary, then=freeze_until_replaced)
         poll_until(lambda: not device.is_connected())
     with connect_device(primary) as (_, answer):
-        assert answer == "Bad user name or password"
-    with pytest.raises(ServerError):
+        assert answer == ENDED
+    # rstream goes on waiting for an answer when its connection has ended.
+    with pytest.raises(TimeoutError):
         publish_to_stream(voters, primary)
     with connect_device(standby) as (_, answer):
         assert answer == "Success"
