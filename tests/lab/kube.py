@@ -30,7 +30,8 @@ def delete_pod(estate: Estate, region: str, name: str, grace: int) -> None:
     before = api.get(pod)
     assert before is not None
     api.request("DELETE", pod.path(), {"gracePeriodSeconds": grace})
-    wait_for_ready_brokers(api, estate, lambda: _uid(api.get(pod)) not in ("", _uid(before)))
+    # The StatefulSet's status still counts the old pod for a moment after the new one exists.
+    wait_for_ready_brokers(api, estate, lambda: _is_ready_successor(api.get(pod), before))
 
 
 def restart_brokers(estate: Estate, region: str) -> None:
@@ -82,8 +83,11 @@ def wait_for_ready_brokers(api: Cluster, estate: Estate, also: Any = lambda: Tru
     raise AssertionError(f"the brokers were not all ready within {PATIENCE} s")
 
 
-def _uid(pod: dict[str, Any] | None) -> str:
-    return pod["metadata"]["uid"] if pod else ""
+def _is_ready_successor(pod: dict[str, Any] | None, before: dict[str, Any]) -> bool:
+    if pod is None or pod["metadata"]["uid"] == before["metadata"]["uid"]:
+        return False
+    conditions = pod.get("status", {}).get("conditions", [])
+    return any((one["type"], one["status"]) == ("Ready", "True") for one in conditions)
 
 
 def kill_agent_in_pod(estate: Estate, region: str, pod: str) -> None:
