@@ -18,6 +18,13 @@ SHOVEL = {"src-uri": "amqp://", "src-queue": "inbox", "dest-uri": "amqp://", "de
 UPSTREAM = {"uri": "amqp://", "exchange": "news", "queue": "jobs", "queue-type": "classic"}
 CLASSIC, QUORUM = {"x-queue-type": "classic"}, {"x-queue-type": "quorum"}
 
+# What RabbitMQ can leave of an exclusive queue's link: a record whose owner runs no such link.
+_LEAVE_RECORD = """
+Links = rabbit_federation_queue_link_sup_sup,
+Gone = amqqueue:new(rabbit_misc:r(<<"/">>, queue, <<"gone">>), none, false, false, none, [], <<"/">>, #{}),
+rabbit_db_msup:create_or_update(Links, whereis(Links), undefined, {Gone}, Gone)
+"""
+
 
 def add_links(east: Cluster) -> None:
     with east.channel() as channel:
@@ -62,3 +69,17 @@ def test_a_broker_boots_beside_a_survivor_that_has_stopped_its_links_and_all_run
             assert wait_until(lambda: channel.basic_get("news.read", auto_ack=True)[2]) == b"copied"
             deliveries = channel.consume("federated.jobs", auto_ack=True, inactivity_timeout=0.1)
             assert wait_until(lambda: next(deliveries)[2]) == b"fetched"
+
+
+def test_a_boot_waits_for_no_link_whose_queue_is_gone(tmp_path):
+    with contextlib.closing(Cluster("east", tmp_path, 1, plain=True)) as east:
+        add_preload(east.broker)
+        east.start()
+        east.wait_until_started()
+        assert east.evaluate(_LEAVE_RECORD) == "start"
+
+        east.evaluate(
+            "warren_broker_links:await_owners(federation), logger:notice(#{step => done})"
+        )
+        wait_until(lambda: "step: done" in east.broker.read_log())
+        assert "waits until the others run" not in east.broker.read_log()
