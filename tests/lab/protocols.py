@@ -4,15 +4,19 @@ from __future__ import annotations
 
 import contextlib
 import queue
+import socket
 import ssl
 from collections.abc import Generator
+from types import SimpleNamespace
 from typing import Any
 
+import pytest
 from paho.mqtt import client as mqtt
 from rstream import Producer
 
 from tests.lab.messaging import VHOST
 from tests.support.patience import PATIENCE
+from tests.support.stream_client import StreamClient
 
 ENDED = "The connection has ended"
 
@@ -35,6 +39,19 @@ def connecting_device(where: dict[str, Any], ca: str) -> Generator[tuple[mqtt.Cl
     finally:
         client.disconnect()
         client.loop_stop()
+
+
+def connect_by_tls(where: dict[str, Any], ca: str) -> socket.socket:
+    plain = socket.create_connection((where["host"], where["port"]), PATIENCE)
+    return ssl.create_default_context(cadata=ca).wrap_socket(plain, server_hostname=where["host"])
+
+
+def assert_ends_stream_login(where: dict[str, Any], ca: str) -> None:
+    """Asserts that the region accepts the password, and then ends the connection without an answer."""
+    # rstream would go on waiting for the answer, as it does for a slow broker's.
+    region = SimpleNamespace(connect_to_streams=lambda: connect_by_tls(where, ca))
+    with pytest.raises(AssertionError, match=r"\('Open', b''\)"):
+        StreamClient(region, (VHOST, where["username"], where["password"]))
 
 
 def make_stream_producer(where: dict[str, Any], ca: str, **options: Any) -> Producer:

@@ -12,7 +12,12 @@ from rstream import AMQPMessage
 
 from tests.lab.automatic.estate import STREAM, WITNESS, Voters, is_confirmed
 from tests.lab.messaging import EXCHANGE, VHOST
-from tests.lab.protocols import ENDED, connecting_device, make_stream_producer
+from tests.lab.protocols import (
+    ENDED,
+    assert_ends_stream_login,
+    connecting_device,
+    make_stream_producer,
+)
 from tests.lab.replication.estate import USER
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
@@ -128,9 +133,7 @@ def test_a_primary_with_frozen_agents_ends_and_refuses_mqtt_and_stream_clients(v
         poll_until(lambda: not device.is_connected())
     with connect_device(primary) as (_, answer):
         assert answer == ENDED
-    # rstream goes on waiting for an answer when its connection has ended.
-    with pytest.raises(TimeoutError):
-        publish_to_stream(voters, primary)
+    assert_ends_stream_login(voters.describe_client(primary, "streams"), voters.outputs.ca)
     with connect_device(standby) as (_, answer):
         assert answer == "Success"
     publish_to_stream(voters, standby)

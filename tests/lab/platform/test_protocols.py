@@ -21,7 +21,6 @@ import pika
 import pytest
 from pika.credentials import ExternalCredentials
 from rstream import AMQPMessage
-from rstream.exceptions import ServerError
 
 from benchmarks.drills import add_drill_topology
 from examples.client.connection import parameters
@@ -32,7 +31,12 @@ from tests.lab.fenced import ARGUMENTS, Roles, running_stack
 from tests.lab.kube import delete_pod, messages_in, region_cluster, run_in_broker
 from tests.lab.messaging import QUEUE, VHOST
 from tests.lab.platform import clusters
-from tests.lab.protocols import connecting_device, make_stream_producer
+from tests.lab.protocols import (
+    ENDED,
+    assert_ends_stream_login,
+    connecting_device,
+    make_stream_producer,
+)
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
 from warren.clients.kubernetes import Cluster
@@ -139,11 +143,9 @@ def stack(
 
 def assert_refused(stack: Devices, region: str) -> None:
     """Asserts that the region takes nothing by MQTT or the stream protocol."""
-    with stack.device(region) as (client, answer):
-        assert answer == "Quota exceeded"
-        poll_until(lambda: not client.is_connected())
-    with pytest.raises(ServerError):
-        stack.stream(region)
+    with stack.device(region) as (_, answer):
+        assert answer == ENDED
+    assert_ends_stream_login(stack.read_client_settings(region, "streams"), stack.outputs.ca)
 
 
 def test_own_certificate_is_served_for_own_names_on_every_protocol(stack: Devices) -> None:
