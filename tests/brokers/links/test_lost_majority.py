@@ -72,14 +72,16 @@ def test_a_broker_boots_beside_a_survivor_that_has_stopped_its_links_and_all_run
 
 
 def test_a_boot_waits_for_no_link_whose_queue_is_gone(tmp_path):
-    with contextlib.closing(Cluster("east", tmp_path, 1, plain=True)) as east:
-        add_preload(east.broker)
+    with contextlib.closing(Cluster("east", tmp_path, 2, plain=True)) as east:
+        owner, other = east.brokers
+        add_preload(owner)
+        add_preload(other)
         east.start()
         east.wait_until_started()
-        assert east.evaluate(_LEAVE_RECORD) == "start"
+        assert owner.evaluate(_LEAVE_RECORD) == "start"
 
-        east.evaluate(
+        other.evaluate(
             "warren_broker_links:await_owners(federation), logger:notice(#{step => done})"
         )
-        wait_until(lambda: "step: done" in east.broker.read_log())
-        assert "waits until the others run" not in east.broker.read_log()
+        wait_until(lambda: "step: done" in other.read_log())
+        assert "waits until the others run" not in other.read_log()
