@@ -56,7 +56,9 @@ def read_applied_digest(state: DeployedState, owner: str) -> str:
         if key.types == (OWNED_DEFINITIONS, JOB):
             job = state.outputs[urn]
             volume = read_property(job, "spec", "template", "spec", "volumes", 0)
-            if (read_instance(job), read_property(volume, "secret", "secretName")) == place:
+            # The placeholder of a Job has no volume, and so is no match for a Secret that the state lacks.
+            mounted = read_property(volume, "secret", "secretName")
+            if mounted and (read_instance(job), mounted) == place:
                 digest = read_pod_annotation(job["spec"], DIGEST_ANNOTATION)
                 return (state.has_succeeded(key) and digest) or ""
     if (receipt := read_receipt(state, OWNED_DEFINITIONS, owner)) is not None:

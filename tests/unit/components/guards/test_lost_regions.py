@@ -83,6 +83,16 @@ def test_a_link_that_is_removed_stays_in_the_lost_region_until_that_is_back():
     assert not any("FederationLink" in urn for urn in deploy(FIRST + LINK, LOST, BACK).outputs)
 
 
+@pytest.mark.parametrize(
+    "added", ["", 'mq.VirtualHost("more", clusters=[east, west])'], ids=["held link", "new vhost"]
+)
+def test_updates_go_on_after_a_failover_has_postponed_a_link_in_the_lost_region(added):
+    after = deploy(FIRST, LOST + LINK, LOST + LINK + added)
+    jobs = [one.name for one in after.registered.values() if one.type == JOB]
+    assert any(name.startswith("orders-west-asia") for name in jobs)
+    assert ("more-west" in jobs) == bool(added)
+
+
 def test_the_stand_in_of_a_region_that_is_back_has_the_context_of_a_renamed_provider():
     renamed = 'kubernetes.Provider("first", context="of-east", opts=ResourceOptions(aliases=[Alias("east")]))'
     back = deploy(FIRST, LOST, BACK.replace('on("east")', f"ResourceOptions(provider={renamed})"))
