@@ -21,6 +21,7 @@ from warren.components.hold.held_resources import leave_out
 from warren.components.hold.registrations import get_registrations
 from warren.components.shared.engine_protocol import ALL_PROPERTIES, LOST_CONTEXT
 from warren.components.shared.inputs import drop_dependencies
+from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.shared.providers import replace_provider
 from warren.components.shared.sdk_internals import (
     get_run_values,
@@ -171,7 +172,11 @@ class LostRegion(Place):
     ) -> Placeholder | None:
         """Returns an object's placeholder; None if the provider can skip it. A new object has no URN."""
         if urn is None:
-            return describe_placeholder(type_, {"metadata": {"name": name}}, ABSENT)
+            # The label tells a failover that no survivor has missed the object. A region that was never
+            # deployed gets none, and so still counts as new.
+            labels = {INSTANCE: self.instance} if self.instance in state.instances else {}
+            metadata = {"name": name, "labels": labels}
+            return describe_placeholder(type_, {"metadata": metadata}, ABSENT)
         is_own = urn in state.outputs
         outputs = state.outputs[urn] if is_own else state.others.read_outputs(urn)
         item = state.find_application_object(urn)

@@ -13,7 +13,7 @@ from pulumi_kubernetes import batch
 from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.inputs import replace_unknown
 from warren.components.state.deployed import DeployedState, read_document_text
-from warren.components.state.placeholders import read_placeholder
+from warren.components.state.placeholders import is_postponed, read_placeholder
 from warren.components.state.resources import (
     DIGEST_ANNOTATION,
     JOB,
@@ -51,6 +51,9 @@ def read_pod_annotation(spec: object, key: str) -> str | None:
 def read_applied_digest(state: DeployedState, owner: str) -> str:
     """Returns the digest of the document that a vhost's or link's Job has applied last; "" if of none."""
     secret = state.find_outputs(ResourceKey((OWNED_DEFINITIONS, SECRET), owner))
+    if is_postponed(secret):
+        # A receipt would be that of a cluster that was given up.
+        return ""
     place = (read_instance(secret), read_property(secret, "metadata", "name"))
     for key, urn in state.objects.items():
         if key.types == (OWNED_DEFINITIONS, JOB):

@@ -31,6 +31,7 @@ from warren.components.shared.kubernetes import (
     read_copies_modules,
 )
 from warren.components.state.deployed import get_known_state, read_document_text
+from warren.components.state.placeholders import is_postponed
 from warren.components.state.receipts import RECEIPT, build_receipt, read_receipt
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.state.resources import SECRET, TOPOLOGY, ResourceKey, read_property
@@ -147,7 +148,10 @@ class Topology(pulumi.ComponentResource):
         done = pulumi.Output.all(self.job.metadata, self._args.document).apply(digest_document)
         state = get_known_state()
         earlier = read_receipt(state, TOPOLOGY, name)
-        if earlier is None:
+        if is_postponed(state.find_outputs(_locate_secret(name))):
+            # The receipt is that of a cluster that was given up.
+            earlier = ""
+        elif earlier is None:
             earlier = (
                 compute_digest(_read_deployed_document(name))
                 if state.has_succeeded(_locate_job(name))
@@ -212,9 +216,12 @@ def _locate_job(region: str) -> ResourceKey:
     return ResourceKey((TOPOLOGY, JOB_TYPE), f"{region}-topology")
 
 
+def _locate_secret(region: str) -> ResourceKey:
+    return ResourceKey((TOPOLOGY, SECRET), f"{region}-definitions")
+
+
 def _read_deployed_document(region: str) -> str:
-    secret = ResourceKey((TOPOLOGY, SECRET), f"{region}-definitions")
-    return read_document_text(get_known_state().find_outputs(secret))
+    return read_document_text(get_known_state().find_outputs(_locate_secret(region)))
 
 
 def _compute_digest(document: str) -> str:

@@ -19,8 +19,10 @@ shop = mq.VirtualHost("shop", clusters=[east, west, asia], exchanges={{"orders":
                       users={{"app": {{"role": "producer"}}}})
 """
 LINK = 'mq.FederationLink("orders", source=dr, target=asia, vhost=shop, exchanges="^orders$")\n'
+MORE = 'mq.VirtualHost("more", clusters=[east, west, asia])\n'
 FIRST = PROGRAM.format(roles='primary="east", standby=["west"]')
 LOST = PROGRAM.format(roles='primary="west", standby=["east"], epoch=2, lost=["east"]')
+ASIA_LOST = PROGRAM.format(roles='primary="east", standby=["west"], lost=["asia"]')
 BACK = PROGRAM.format(roles='primary="west", standby=["east"], epoch=2')
 FAILBACK = PROGRAM.format(roles='primary="east", standby=["west"], epoch=3')
 GIVEN_UP = LOST.replace('on("east"),', 'on("east"), accept_loss=["region/east"],')
@@ -91,6 +93,39 @@ def test_updates_go_on_after_a_failover_has_postponed_a_link_in_the_lost_region(
     jobs = [one.name for one in after.registered.values() if one.type == JOB]
     assert any(name.startswith("orders-west-asia") for name in jobs)
     assert ("more-west" in jobs) == bool(added)
+
+
+def add_exchange(program):
+    return program.replace('exchanges={"orders": {}}', 'exchanges={"orders": {}, "held": {}}')
+
+
+def list_exchanges(update):
+    return [exchange["name"] for exchange in update.read_document("shop-west")["exchanges"]]
+
+
+def test_a_link_that_is_postponed_in_the_lost_region_does_not_end_the_hold_of_a_second_try():
+    program = add_exchange(LOST) + LINK
+    first = deploy(FIRST).prepare_next(failing=("west-promotion",)).run(program)
+    assert "held" not in list_exchanges(first.prepare_next().run(program))
+
+
+def test_a_vhost_that_only_a_lost_region_has_missed_does_not_end_a_failovers_hold():
+    both_lost = add_exchange(LOST).replace('lost=["east"]', 'lost=["east", "asia"]')
+    assert "held" not in list_exchanges(deploy(FIRST, ASIA_LOST + MORE, both_lost + MORE))
+
+
+def test_a_region_that_returns_with_a_failover_gets_the_vhost_that_it_has_missed():
+    assert "Job more-asia" in deploy(FIRST, ASIA_LOST + MORE, LOST + MORE).list_changes()
+
+
+def test_a_refilled_region_has_no_receipt_of_the_cluster_that_was_given_up():
+    def list_receipts(update):
+        ends = ("OwnedDefinitions::shop-east", "Topology::east")
+        return [one["applied"] for urn, one in update.outputs.items() if urn.endswith(ends)]
+
+    assert all(list_receipts(deploy(FIRST, LOST)))
+    refill = deploy(FIRST, LOST, GIVEN_UP).prepare_next(failing=("shop-east", "east-topology"))
+    assert list_receipts(refill.run(BACK)) == ["", ""]
 
 
 def test_the_stand_in_of_a_region_that_is_back_has_the_context_of_a_renamed_provider():
