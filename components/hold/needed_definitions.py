@@ -11,6 +11,7 @@ from warren.components.shared.context import Context
 from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.names.external import OWN_PARAMETERS_KEY
 from warren.components.state.deployed import DeployedState, read_document_text
+from warren.components.state.ownership import STAND_IN
 from warren.components.state.receipts import read_applied_digest, read_receipt
 from warren.components.state.resources import (
     JOB,
@@ -69,7 +70,13 @@ def _list_unfinished_instances(state: DeployedState) -> Iterator[str | None]:
         else:
             continue
         if not is_applied:
-            yield read_instance(outputs)
+            yield read_instance(outputs) or _find_instance_by_provider(state, urn)
+
+
+def _find_instance_by_provider(state: DeployedState, urn: str) -> str | None:
+    """Returns the region of a placeholder of 0.10.0, which has no label. Its provider has that name."""
+    record = state.records.get(urn)
+    return state.find_instance(record.provider.removesuffix(STAND_IN)) if record else None
 
 
 def _has_applied_region(state: DeployedState, region: str, secret: Mapping[str, Any]) -> bool:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pulumi
-from pulumi_kubernetes import batch
+from pulumi_kubernetes import batch, core
 
 from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.inputs import replace_unknown
@@ -29,14 +29,23 @@ RECEIPT = "applied"
 
 
 def build_receipt(
-    job: batch.v1.Job, done: pulumi.Input[str | None], earlier: str
+    job: batch.v1.Job, done: pulumi.Input[str | None], earlier: pulumi.Input[str]
 ) -> pulumi.Output[str]:
     """Returns `done` once the Job has succeeded; `earlier` if it fails, is left out, or `done` is None."""
 
     def choose(values: list[Any]) -> str:
-        return (read_property(values[0], "succeeded") and values[1]) or earlier
+        return (read_property(values[0], "succeeded") and values[1]) or values[2]
 
-    return replace_unknown(pulumi.Output.all(job.status, done).apply(choose), earlier)
+    return replace_unknown(pulumi.Output.all(job.status, done, earlier).apply(choose), earlier)
+
+
+def void_receipt_if_postponed(receipt: str, document: core.v1.Secret) -> pulumi.Output[str]:
+    """Returns "" if this update leaves a placeholder for the document, since its cluster is given up.
+
+    The refill can't be relied on for that: Pulumi writes no outputs of a component whose Job fails.
+    """
+    voided = document.metadata.apply(lambda it: "" if is_postponed({"metadata": it}) else receipt)
+    return pulumi.Output.unsecret(replace_unknown(voided, receipt))
 
 
 def read_receipt(state: DeployedState, type_: str, name: str) -> str | None:

@@ -39,6 +39,7 @@ from warren.components.state.receipts import (
     build_receipt,
     read_applied_digest,
     read_pod_annotation,
+    void_receipt_if_postponed,
 )
 from warren.components.state.resources import (
     DIGEST_ANNOTATION,
@@ -176,7 +177,7 @@ class OwnedDefinitions(pulumi.ComponentResource):
         self.applied = pulumi.Output.all(removal.urn, drop_dependencies(self.job.urn))
         self._add_agent_configuration(name)
         done = self.job.spec.apply(lambda spec: read_pod_annotation(spec, DIGEST_ANNOTATION))
-        earlier = read_applied_digest(get_known_state(), name)
+        earlier = void_receipt_if_postponed(read_applied_digest(get_known_state(), name), secret)
         self.register_outputs({RECEIPT: build_receipt(self.job, done, earlier)})
 
     def add_users(

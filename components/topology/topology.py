@@ -32,7 +32,12 @@ from warren.components.shared.kubernetes import (
 )
 from warren.components.state.deployed import get_known_state, read_document_text
 from warren.components.state.placeholders import is_postponed
-from warren.components.state.receipts import RECEIPT, build_receipt, read_receipt
+from warren.components.state.receipts import (
+    RECEIPT,
+    build_receipt,
+    read_receipt,
+    void_receipt_if_postponed,
+)
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.state.resources import SECRET, TOPOLOGY, ResourceKey, read_property
 from warren.components.topology.job import JOB, PROGRAM_CONFIG_MAP, build_job_spec, mount_document
@@ -135,9 +140,9 @@ class Topology(pulumi.ComponentResource):
                 )
             ),
         )
-        self.register_outputs({"digest": self.digest, RECEIPT: self._build_receipt(name)})
+        self.register_outputs({"digest": self.digest, RECEIPT: self._build_receipt(name, document)})
 
-    def _build_receipt(self, name: str) -> pulumi.Output[str]:
+    def _build_receipt(self, name: str, secret: core.v1.Secret) -> pulumi.Output[str]:
         """The Job of a lost region is that of an earlier document."""
 
         def digest_document(values: list[Any]) -> str | None:
@@ -157,7 +162,8 @@ class Topology(pulumi.ComponentResource):
                 if state.has_succeeded(_locate_job(name))
                 else ""
             )
-        return pulumi.Output.unsecret(build_receipt(self.job, done, earlier))
+        kept = void_receipt_if_postponed(earlier, secret)
+        return pulumi.Output.unsecret(build_receipt(self.job, done, kept))
 
     def _build_metadata(
         self, name: pulumi.Input[str], annotations: Mapping[str, str] | None = None

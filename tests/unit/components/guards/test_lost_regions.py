@@ -114,6 +114,16 @@ def test_a_vhost_that_only_a_lost_region_has_missed_does_not_end_a_failovers_hol
     assert "held" not in list_exchanges(deploy(FIRST, ASIA_LOST + MORE, both_lost + MORE))
 
 
+def test_a_placeholder_of_0_10_0_without_a_label_does_not_end_a_failovers_hold():
+    failover = deploy(FIRST, ASIA_LOST + MORE).prepare_next()
+    failover.before = {
+        urn: {**one, "metadata": one["metadata"] | {"labels": {}}} if is_postponed(one) else one
+        for urn, one in failover.before.items()
+    }
+    both_lost = add_exchange(LOST).replace('lost=["east"]', 'lost=["east", "asia"]')
+    assert "held" not in list_exchanges(failover.run(both_lost + MORE))
+
+
 def test_a_region_that_returns_with_a_failover_gets_the_vhost_that_it_has_missed():
     assert "Job more-asia" in deploy(FIRST, ASIA_LOST + MORE, LOST + MORE).list_changes()
 
@@ -124,6 +134,8 @@ def test_a_refilled_region_has_no_receipt_of_the_cluster_that_was_given_up():
         return [one["applied"] for urn, one in update.outputs.items() if urn.endswith(ends)]
 
     assert all(list_receipts(deploy(FIRST, LOST)))
+    # Pulumi writes no outputs of a component whose Job fails, so the refill may be too late.
+    assert list_receipts(deploy(FIRST, LOST, GIVEN_UP)) == ["", ""]
     refill = deploy(FIRST, LOST, GIVEN_UP).prepare_next(failing=("shop-east", "east-topology"))
     assert list_receipts(refill.run(BACK)) == ["", ""]
 
