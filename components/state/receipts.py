@@ -5,7 +5,7 @@ Cleaners delete finished Jobs, and a refresh then takes them out of the state. A
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, cast
 
 import pulumi
 from pulumi_kubernetes import batch, core
@@ -31,12 +31,21 @@ RECEIPT = "applied"
 def build_receipt(
     job: batch.v1.Job, done: pulumi.Input[str | None], earlier: pulumi.Input[str]
 ) -> pulumi.Output[str]:
-    """Returns `done` once the Job has succeeded; `earlier` if it fails, is left out, or `done` is None."""
+    """Returns `done` once the Job has succeeded; `earlier` if it fails, is left out, or `done` is None.
+
+    In a preview, the receipt of a Job that has yet to succeed is unknown. Pulumi fails an update whose
+    outputs differ from those of its saved plan.
+    """
+    is_preview = pulumi.runtime.is_dry_run()
 
     def choose(values: list[Any]) -> str:
-        return (read_property(values[0], "succeeded") and values[1]) or values[2]
+        status, new, old = values
+        if read_property(status, "succeeded"):
+            return new or old
+        return cast("str", pulumi.UNKNOWN) if is_preview else old
 
-    return replace_unknown(pulumi.Output.all(job.status, done, earlier).apply(choose), earlier)
+    receipt = pulumi.Output.all(job.status, done, earlier).apply(choose)
+    return receipt if is_preview else replace_unknown(receipt, earlier)
 
 
 def void_receipt_if_postponed(receipt: str, document: core.v1.Secret) -> pulumi.Output[str]:

@@ -8,7 +8,7 @@ from tests.unit.components.guards.failovers import run_after
 from tests.unit.components.guards.updates import Update, deploy
 from warren.components.state.placeholders import is_postponed
 from warren.components.state.resources import JOB, PROVIDER
-from warren.values import reveal_secrets, value_at
+from warren.values import has_marker, reveal_secrets, value_at
 
 PROGRAM = """
 dr = mq.Failover({roles})
@@ -155,6 +155,19 @@ def test_a_failovers_preview_has_the_dependencies_of_its_update():
 
     preview = Update(deploy(FIRST).outputs).run(LOST, dry_run=True)
     assert list_dependencies(preview) == list_dependencies(deploy(FIRST, LOST))
+
+
+@pytest.mark.parametrize(
+    "programs",
+    [(FIRST, LOST), (FIRST, add_exchange(FIRST)), (FIRST, LOST, GIVEN_UP)],
+    ids=["failover", "new exchange", "given up"],
+)
+def test_no_receipt_contradicts_a_saved_plan(programs):
+    preview = deploy(*programs[:-1]).prepare_next().run(programs[-1], dry_run=True)
+    planned = {urn: one["applied"] for urn, one in preview.outputs.items() if "applied" in one}
+    known = {urn: one for urn, one in planned.items() if not has_marker(one, "unknown")}
+    assert planned
+    assert known == {urn: deploy(*programs).outputs[urn]["applied"] for urn in known}
 
 
 def test_every_job_runs_again_after_a_failure():

@@ -48,6 +48,7 @@ class Update:
     stacks: dict = field(default_factory=dict)
     failing: tuple[str, ...] = ()
     renewed: str = ""
+    is_preview: bool = False
     exported: dict = field(default_factory=dict)
     registered: dict[str, Registration] = field(default_factory=dict)
     outputs: dict = field(default_factory=dict)
@@ -81,6 +82,8 @@ class Update:
             outputs["certPem"] = self.renewed
         if registration.type.endswith(":Job"):
             outputs["status"] = {"failed" if registration.name in self.failing else "succeeded": 1}
+            if self.is_preview and not (old and old.inputs == inputs):
+                outputs["status"] = {}  # a preview runs no Job
         self.registered[registration.urn], self.outputs[registration.urn] = registration, outputs
         return RegistrationResult(Mocks().make_id(registration.type, registration.name), outputs)
 
@@ -190,7 +193,7 @@ class Update:
             return self.run_project(read_project(directory, stack), dry_run=dry_run)
 
     def run_project(self, project, *, dry_run: bool = False) -> Update:
-        update = self
+        update, self.is_preview = self, dry_run
 
         class Recorder(Monitor):
             def RegisterResource(self, request):  # noqa: N802
