@@ -1,6 +1,6 @@
 """The configuration of a region's agents: what to measure, and how to fence.
 
-`warren_agent_config.erl` reads this format, version 1. Both are tested against the examples in
+`warren_agent_config.erl` reads this format. Both are tested against the examples in
 `tests/golden/erlang`.
 """
 

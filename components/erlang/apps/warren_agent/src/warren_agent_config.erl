@@ -160,8 +160,9 @@ activate({error, Reason}) ->
 -spec decode(binary()) -> {ok, config()} | {error, term()}.
 decode(Text) -> try {ok, parse_config(json:decode(Text))} catch error:Reason -> {error, Reason} end.
 
+%% Version 2 has the same fields. It is for agents that keep a serving region open until it has a role.
 -spec parse_config(term()) -> config().
-parse_config(#{<<"v">> := 1} = Json) ->
+parse_config(#{<<"v">> := Version} = Json) when Version =:= 1; Version =:= 2 ->
     #{region := Region, queues := Queues, links := Links, beats := Beats, copies := Copies,
       certificates := Certificates} =
         pick_fields([region, queues, links, beats, copies, certificates], Json),

@@ -33,6 +33,14 @@ fencing_is_off_without_its_section_test() ->
     warren_agent_fake:reset(),
     ?assertEqual(unknown, warren_agent_config:fence_config()).
 
+only_the_versions_1_and_2_are_read_test() ->
+    Decode = fun(Version) ->
+                     Json = (json:decode(text()))#{<<"v">> := Version},
+                     warren_agent_config:decode(iolist_to_binary(json:encode(Json)))
+             end,
+    ?assertEqual({ok, warren_agent_fake:config(east)}, Decode(2)),
+    ?assertMatch({error, _}, Decode(3)).
+
 invalid_configuration_is_refused_test_() ->
     [?_assertMatch({error, _}, warren_agent_config:decode(Text))
      || Text <- [<<>>, <<"{}">>, <<"{\"v\":2}">>,
