@@ -12,8 +12,8 @@ UNCHANGED = "unchangedResources"
 knows them."""
 
 DOCUMENTS = "definitionsDocuments"
-"""The only key of that answer in a plan without guards: as `outputs`, but only with the Secrets that have the
-regions' definitions."""
+"""The only key of that answer in a plan without guards: as `outputs`, but only with the regions' brokers,
+definitions, topology Jobs and agents' configuration."""
 
 LIVE_ROLE = "command:live_role"
 """The config key with the `epoch` and the `primary` that `warren up` has found in the running stack."""

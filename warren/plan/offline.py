@@ -75,7 +75,8 @@ class PlanHandler:
         documents = {
             urn: one
             for urn, one in self._entries.items()
-            if urn.endswith(("-definitions", "-topology")) or "warren:broker:Broker" in urn
+            if urn.endswith(("-definitions", "-topology", "-warden-orders"))
+            or "warren:broker:Broker" in urn
         }
         return {DOCUMENTS: describe_state(documents)["outputs"]}
 
