@@ -27,6 +27,7 @@ from warren.components.state.application_objects import (
 )
 from warren.components.state.export import ExportError, export_deployment
 from warren.components.state.ownership import is_own_resource, may_be_own
+from warren.components.state.placeholders import read_placeholder
 from warren.components.state.records import ResourceRecord, parse_records
 from warren.components.state.resources import (
     BROKERS,
@@ -137,8 +138,13 @@ class DeployedState:
 
     def find_inputs(self, key: ResourceKey) -> Mapping[str, Any]:
         """Returns its inputs likewise. The Kubernetes provider has a copy whose secrets can be read."""
+        outputs = self.find_outputs(key)
         record = self.records.get(self.objects.get(key, ""))
-        return self.find_outputs(key).get("__inputs") or (record.inputs if record else {})
+        if record and read_placeholder(outputs):
+            return {
+                "metadata": outputs["metadata"]
+            }  # it has no such copy, and the rest is encrypted
+        return outputs.get("__inputs") or (record.inputs if record else {})
 
     def find_instance(self, region: str) -> str | None:
         """Returns the instance label of a region, by its name in the state."""

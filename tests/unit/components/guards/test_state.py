@@ -10,6 +10,9 @@ from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 
 from warren.components.shared import sdk_internals
 from warren.components.state import deployed as state
+from warren.components.state.placeholders import POSTPONED, UNSETTLED
+from warren.components.state.records import parse_records
+from warren.components.state.resources import Urn, read_texts
 
 URN = "urn:pulumi:dev::shop::warren:index:RabbitMQCluster::east"
 
@@ -63,3 +66,20 @@ def test_a_cli_that_is_too_old_gets_a_warning_with_the_least_version(export, mon
     monkeypatch.setattr(pulumi.log, "warn", export.warn)
     state.read_state_once()
     assert f"CLI {state.MIN_CLI} or later" in export.warn.call_args.args[0]
+
+
+def test_a_placeholders_encrypted_data_are_not_decoded_as_a_secrets_files():
+    urn = "urn:pulumi:dev::shop::warren:broker:Broker$kubernetes:core/v1:Secret::east-links"
+    metadata = {"name": "links", "annotations": {POSTPONED: UNSETTLED}}
+    encrypted = {
+        "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
+        "ciphertext": "v1:9/uHD0OKrsvFuXDf:rGJbUWZljJW0/J+T+hRd+hZEz81f0ZT79YgFPZKLrQkl",
+    }
+    exported = {"custom": True, "inputs": {"metadata": metadata, "data": encrypted}}
+    deployed = state.DeployedState(
+        {urn: {"metadata": metadata, "data": {"west.crt": "YWJj"}}},
+        records=parse_records({urn: exported}),
+    )
+    inputs = deployed.find_inputs(Urn.parse(urn).short_key)
+    assert read_texts(inputs) == {}
+    assert inputs["metadata"]["name"] == "links"
