@@ -141,9 +141,8 @@ class DeployedState:
         outputs = self.find_outputs(key)
         record = self.records.get(self.objects.get(key, ""))
         if record and read_placeholder(outputs):
-            return {
-                "metadata": outputs["metadata"]
-            }  # it has no such copy, and the rest is encrypted
+            # A placeholder has no such copy, and the export has its other inputs encrypted.
+            return {"metadata": outputs["metadata"]}
         return outputs.get("__inputs") or (record.inputs if record else {})
 
     def find_instance(self, region: str) -> str | None:
