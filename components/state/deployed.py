@@ -139,10 +139,10 @@ class DeployedState:
     def find_inputs(self, key: ResourceKey) -> Mapping[str, Any]:
         """Returns its inputs likewise. The Kubernetes provider has a copy whose secrets can be read."""
         outputs = self.find_outputs(key)
+        if read_placeholder(outputs):
+            # A placeholder has no such copy and no kind, and its record's inputs are encrypted.
+            return {**outputs, "kind": key.type.rpartition(":")[2]}
         record = self.records.get(self.objects.get(key, ""))
-        if record and read_placeholder(outputs):
-            # A placeholder has no such copy, and the export has its other inputs encrypted.
-            return {"metadata": outputs["metadata"]}
         return outputs.get("__inputs") or (record.inputs if record else {})
 
     def find_instance(self, region: str) -> str | None:

@@ -81,5 +81,5 @@ def test_a_placeholders_encrypted_data_are_not_decoded_as_a_secrets_files():
         records=parse_records({urn: exported}),
     )
     inputs = deployed.find_inputs(Urn.parse(urn).short_key)
-    assert read_texts(inputs) == {}
+    assert read_texts(inputs) == {"west.crt": "abc"}
     assert inputs["metadata"]["name"] == "links"
