@@ -15,6 +15,11 @@ from typer.main import get_command
 WITHIN_A_TEST, BETWEEN_TESTS = 1_000_000, 20_000
 """New objects that start a garbage collection."""
 
+GROWTH = 1.5
+"""Factor by which the frozen objects grow until all of them are walked again."""
+
+_frozen_after_walks = [0]
+
 
 def pytest_configure(config: pytest.Config) -> None:
     gc.set_threshold(WITHIN_A_TEST)
@@ -72,11 +77,20 @@ def pytest_runtest_setup(item: pytest.Function) -> None:
 
 
 def pytest_runtest_logfinish() -> None:
-    """What outlives a test is mostly SDKs and shared plans, millions of objects: they are walked once."""
+    """What outlives a test is mostly SDKs and shared plans, millions of objects: they are rarely walked.
+
+    The SDK holds a test's last run until the next one, so that run is frozen too. Unless it is collected
+    later, its tasks slow down each `asyncio.all_tasks()`.
+    """
     # `warren plan` and `warren up` change both for the process that they run in.
     gc.enable()
     gc.set_threshold(WITHIN_A_TEST)
     young, collections, _ = gc.get_count()
     if young > BETWEEN_TESTS or collections:
+        must_walk_all = gc.get_freeze_count() > GROWTH * _frozen_after_walks[-1]
+        if must_walk_all:
+            gc.unfreeze()
         gc.collect()
         gc.freeze()
+        if must_walk_all:
+            _frozen_after_walks.append(gc.get_freeze_count())
