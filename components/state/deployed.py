@@ -141,7 +141,10 @@ class DeployedState:
         outputs = self.find_outputs(key)
         if read_placeholder(outputs):
             # A placeholder has no such copy and no kind, and its record's inputs are encrypted.
-            return {**outputs, "kind": key.type.rpartition(":")[2]}
+            kind = key.type.rpartition(":")[2]
+            if kind.endswith("Patch"):  # its outputs may have the entries of the whole object
+                return {"metadata": outputs["metadata"]}
+            return {**outputs, "kind": kind}
         record = self.records.get(self.objects.get(key, ""))
         return outputs.get("__inputs") or (record.inputs if record else {})
 

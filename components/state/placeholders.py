@@ -66,10 +66,20 @@ def describe_placeholder(type_: str, deployed: Mapping[str, Any], kind: str) -> 
     if type_.endswith(":Service"):  # for its address
         properties |= {key: deployed.get(key) for key in ("spec", "status")}
     elif kind == UNSETTLED:
-        properties |= {
-            key: pulumi.Output.secret(deployed[key]) for key in ("spec", "data") if key in deployed
-        }
+        if "spec" in deployed:
+            properties["spec"] = pulumi.Output.secret(deployed["spec"])
+        if "data" in deployed:
+            properties["data"] = pulumi.Output.secret(_select_own_data(deployed))
     return "/".join(kept[key] for key in ("namespace", "name") if key in kept), properties
+
+
+def _select_own_data(deployed: Mapping[str, Any]) -> Any:
+    """The outputs also have the entries of patches, which a failover must not send as the object's own."""
+    inputs = read_fields(deployed.get("__inputs"))
+    own = {*read_fields(inputs.get("data")), *read_fields(inputs.get("stringData"))}
+    if not own:
+        return deployed["data"]
+    return {name: text for name, text in read_fields(deployed["data"]).items() if name in own}
 
 
 def describe_application_placeholder(
