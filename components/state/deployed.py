@@ -27,7 +27,7 @@ from warren.components.state.application_objects import (
 )
 from warren.components.state.export import ExportError, export_deployment
 from warren.components.state.ownership import is_own_resource, may_be_own
-from warren.components.state.placeholders import read_placeholder
+from warren.components.state.placeholders import has_only_own_data, read_placeholder
 from warren.components.state.records import ResourceRecord, parse_records
 from warren.components.state.resources import (
     BROKERS,
@@ -142,9 +142,9 @@ class DeployedState:
         if read_placeholder(outputs):
             # A placeholder has no such copy and no kind, and its record's inputs are encrypted.
             kind = key.type.rpartition(":")[2]
-            if kind.endswith("Patch"):  # its outputs may have the entries of the whole object
+            if kind.endswith("Patch") and not has_only_own_data(outputs):
                 return {"metadata": outputs["metadata"]}
-            return {**outputs, "kind": kind}
+            return {**outputs, "kind": kind.removesuffix("Patch")}
         record = self.records.get(self.objects.get(key, ""))
         return outputs.get("__inputs") or (record.inputs if record else {})
 

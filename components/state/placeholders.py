@@ -28,6 +28,9 @@ FIELD_MANAGER = "warren.dev/field-manager"
 APPLICATION = "warren.dev/application"
 """The annotation of a placeholder for an object of the user's, whose parent may be one of warren's."""
 
+_OWN_DATA = "warren.dev/own-data"
+"""The annotation of a placeholder whose `data` has only the entries that its resource has applied."""
+
 Placeholder = tuple[str, dict[str, Any]]
 """The ID and the properties with which a placeholder is read."""
 
@@ -66,20 +69,25 @@ def describe_placeholder(type_: str, deployed: Mapping[str, Any], kind: str) -> 
     if type_.endswith(":Service"):  # for its address
         properties |= {key: deployed.get(key) for key in ("spec", "status")}
     elif kind == UNSETTLED:
-        if "spec" in deployed:
-            properties["spec"] = pulumi.Output.secret(deployed["spec"])
-        if "data" in deployed:
-            properties["data"] = pulumi.Output.secret(_select_own_data(deployed))
+        properties |= {
+            key: pulumi.Output.secret(deployed[key]) for key in ("spec", "data") if key in deployed
+        }
+        if own := _select_own_data(deployed):
+            properties["data"] = pulumi.Output.secret(own)
+            properties["metadata"]["annotations"][_OWN_DATA] = "true"
     return "/".join(kept[key] for key in ("namespace", "name") if key in kept), properties
 
 
-def _select_own_data(deployed: Mapping[str, Any]) -> Any:
-    """The outputs also have the entries of patches, which a failover must not send as the object's own."""
+def has_only_own_data(outputs: object) -> bool:
+    """Returns whether a placeholder is known to have no entry that somebody else has applied."""
+    return bool(read_property(outputs, "metadata", "annotations", _OWN_DATA))
+
+
+def _select_own_data(deployed: Mapping[str, Any]) -> dict[str, Any]:
+    """An object's outputs and those of its patches all have the entries of the whole object."""
     inputs = read_fields(deployed.get("__inputs"))
     own = {*read_fields(inputs.get("data")), *read_fields(inputs.get("stringData"))}
-    if not own:
-        return deployed["data"]
-    return {name: text for name, text in read_fields(deployed["data"]).items() if name in own}
+    return {name: text for name, text in read_fields(deployed.get("data")).items() if name in own}
 
 
 def describe_application_placeholder(

@@ -12,7 +12,7 @@ from warren.components.shared import sdk_internals
 from warren.components.state import deployed as state
 from warren.components.state.placeholders import POSTPONED, UNSETTLED, describe_placeholder
 from warren.components.state.records import parse_records
-from warren.components.state.resources import SECRET, Urn, read_texts
+from warren.components.state.resources import Urn, read_texts
 
 URN = "urn:pulumi:dev::shop::warren:index:RabbitMQCluster::east"
 
@@ -86,18 +86,22 @@ def test_a_placeholders_encrypted_data_are_not_decoded_as_a_secrets_files():
 
 
 @pytest.mark.parametrize("kind", ["ConfigMapPatch", "SecretPatch"])
-def test_a_patchs_placeholder_does_not_claim_the_entries_of_the_whole_object(kind):
+def test_a_patchs_placeholder_of_0_10_0_does_not_claim_the_entries_of_the_whole_object(kind):
     urn = f"urn:pulumi:dev::shop::warren:index:FederationLink$kubernetes:core/v1:{kind}::orders"
     outputs = {"metadata": {"annotations": {POSTPONED: UNSETTLED}}, "data": {"other": '{"v": 1}'}}
     inputs = state.DeployedState({urn: outputs}).find_inputs(Urn.parse(urn).short_key)
     assert read_texts(inputs) == {}
 
 
-def test_a_secrets_placeholder_leaves_out_the_entries_of_patches(monkeypatch):
+@pytest.mark.parametrize(
+    ("kind", "text"), [("Secret", "YWJj"), ("SecretPatch", "YWJj"), ("ConfigMapPatch", "abc")]
+)
+def test_a_placeholder_has_its_own_entries_and_no_others(monkeypatch, kind, text):
     monkeypatch.setattr(pulumi.Output, "secret", lambda value: value)
-    deployed = {
-        "metadata": {"name": "links"},
-        "data": {"ca.crt": "YWJj", "of-a-patch.crt": "ZGVm"},
-        "__inputs": {"stringData": {"ca.crt": "abc"}},
-    }
-    assert describe_placeholder(SECRET, deployed, UNSETTLED)[1]["data"] == {"ca.crt": "YWJj"}
+    type_ = f"kubernetes:core/v1:{kind}"
+    urn = f"urn:pulumi:dev::shop::warren:index:FederationLink${type_}::orders"
+    outputs = {"data": {"own": text, "other": text}, "__inputs": {"data": {"own": text}}}
+    for _ in range(2):  # each update reads the placeholder again
+        outputs = describe_placeholder(type_, outputs, UNSETTLED)[1]
+        inputs = state.DeployedState({urn: outputs}).find_inputs(Urn.parse(urn).short_key)
+        assert read_texts(inputs) == {"own": "abc"}
