@@ -38,6 +38,7 @@ from tests.support.prometheus_rules import list_scraped_metrics
 from warren.clients.objects import ObjectRef
 from warren.clients.stack.region import LiveRegion
 from warren.clients.streams import exec_in_pod
+from warren.components.prometheus.cardinality import _CLIENT_QUEUE, MAX_CLIENT_QUEUES
 from warren.components.prometheus.dashboards import list_dashboards
 from warren.lab.monitoring import MONITORING
 
@@ -348,4 +349,6 @@ def test_series_count_stays_within_the_plans_estimate(stack: Watched) -> None:
         most = int(found[1].replace(",", ""))
         (counted,) = query_series(stack, region, 'count({__name__=~".+"})')
         print(f"{region}: {counted['value'][1]} series, at most {most}")
-        assert most / 3 < int(counted["value"][1]) <= most
+        # The estimate has room for clients' queues, which this stack lacks.
+        declared = most - _CLIENT_QUEUE * MAX_CLIENT_QUEUES
+        assert declared / 3 < int(counted["value"][1]) <= most
