@@ -7,7 +7,7 @@ import queue
 import socket
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Generator
 
 from tests.brokers.broker import HOST
 
@@ -20,6 +20,8 @@ class Link:
         self._find_port, self.is_cut, self._sockets = find_port, False, list[socket.socket]()
         self._listener, self._lock = socket.create_server((HOST, 0)), threading.Lock()
         self._silent = set[socket.socket]()
+        self._flowing = threading.Event()
+        self._flowing.set()
         self.port = self._listener.getsockname()[1]
         _start_thread(self._accept)
 
@@ -33,6 +35,15 @@ class Link:
         """Drops what the open connections carry, as if they led to a lost broker. New ones work."""
         with self._lock:
             self._silent = set(self._sockets)
+
+    @contextlib.contextmanager
+    def hold_back(self) -> Generator[None]:
+        """Delays what all connections carry until the block ends, as a large message ahead of it would."""
+        self._flowing.clear()
+        try:
+            yield
+        finally:
+            self._flowing.set()
 
     def heal(self, *, delay: float = 0.0, rate: float = float("inf")) -> None:
         self.delay, self.rate, self.is_cut = delay, rate, False
@@ -75,6 +86,7 @@ class Link:
         with contextlib.suppress(OSError):
             for due, data in iter(in_flight.get, None):
                 time.sleep(max(0, due - time.monotonic()))
+                self._flowing.wait()
                 target.sendall(data)
         _close(target)
 

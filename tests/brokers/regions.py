@@ -8,6 +8,7 @@ import json
 import os
 import shutil
 import time
+import uuid
 from collections.abc import Generator
 from pathlib import Path
 from typing import Any
@@ -218,18 +219,18 @@ class Regions:
         region.role, region.changes = {"epoch": self.epoch, "primary": self.primary.name}, changes
         region.set_parameter("warren_role", region.role)
 
-    def _run_agent(self, region: Region, *, awaits_restore: bool = True) -> None:
-        def take_turn() -> dict[str, Any]:
-            heard = {
-                one.name: {"role": one.role, "open": one.is_open} for one in self.list_heard(region)
-            }
-            sources = [other.name for other in self.list_others(region)]
-            return region.take_turn(
-                {"region": region.name, "role": region.role, "sources": sources, "heard": heard}
-            )
+    def _take_turn(self, region: Region) -> dict[str, Any]:
+        heard = {
+            one.name: {"role": one.role, "open": one.is_open} for one in self.list_heard(region)
+        }
+        sources = [other.name for other in self.list_others(region)]
+        return region.take_turn(
+            {"region": region.name, "role": region.role, "sources": sources, "heard": heard}
+        )
 
+    def _run_agent(self, region: Region, *, awaits_restore: bool = True) -> None:
         def is_done() -> bool:
-            turn = take_turn()
+            turn = self._take_turn(region)
             directive, report = turn["directive"], turn["report"] or {}
             # The agent's wait for streams has a limit, which a busy machine must not decide on. A plugin of
             # 0.9.0 or earlier reports no streams.
@@ -242,7 +243,7 @@ class Regions:
                 and not (awaits_restore and turn["running"])
             )
 
-        wait_until(is_done, take_turn)
+        wait_until(is_done, lambda: self._take_turn(region))
 
     def cut(self, region: Region) -> None:
         for ends, link in self.links.items():
@@ -290,9 +291,37 @@ class Regions:
         self.tell_role(self.primary)
 
     def switch_over(self, to: Region | None = None, *, by_command: bool = True) -> None:
+        self.finish_switchover(self.begin_switchover(to, by_command=by_command))
+
+    def begin_switchover(self, to: Region | None = None, *, by_command: bool = True) -> Region:
+        """Closes the primary and returns it. The new primary's agent takes one turn."""
         old = self._announce_promotion(to or self.standby, planned=True, by_command=by_command)
-        self.tell_role(self.primary)
+        self._store_role(self.primary)
+        self._take_turn(self.primary)
+        return old
+
+    def finish_switchover(self, old: Region) -> None:
+        since = now_ms()
+
+        def has_followed(replica: dict[str, Any]) -> bool:
+            until = replica.get("followed_until", "none")
+            return until == "none" or until >= since
+
+        # The agent's wait for definitions has a limit, which a busy machine must not decide on.
+        if not self.primary.is_open:
+            self.primary.wait_for_replica(old, has_followed)
+        self._run_agent(self.primary)
         self.wait_until_handed_over(old)
+
+    def wait_for_definitions(self) -> None:
+        """Waits until the standby has caught up, and has begun to apply the last definitions.
+
+        No promotion interrupts that work.
+        """
+        self.standby.catch_up(self.primary)
+        path, pattern = ("policies", "/", "last-change"), f"^{uuid.uuid4()}$"
+        self.primary.put(*path, pattern=pattern, definition={"max-length": 1})
+        wait_until(lambda: pattern in [one["pattern"] for one in self.standby.get(*path[:2])])
 
     def wait_until_handed_over(self, closed: Region) -> None:
         """Waits until the primary has restored what a closed region holds, and that has deleted it."""

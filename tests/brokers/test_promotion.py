@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from tests.brokers.cluster import make_bodies
+from tests.brokers.regions import now_ms
 from tests.brokers.waiting import wait_for_value, wait_until
 
 # Whether RabbitMQ would delete a queue at its tick at some time.
@@ -37,6 +38,8 @@ register(suspender, spawn(Suspend)),
 receive suspended -> ok end
 """
 HOUR = 3_600_000
+SILENT = 2000
+"""Milliseconds without an answer after which a failover no longer waits for a replica."""
 
 
 def hold_messages(channel, queue: str, count: int) -> list[int]:
@@ -196,6 +199,23 @@ def test_failback_with_many_queues_repeats_nothing(pair):
     pair.wait_until_handed_over(home)
     pair.switch_over()
     assert {(home.count(name), pair.standby.count(name)) for name in names} == {(3, 0)}
+
+
+@pytest.mark.parametrize("by_command", [True, False], ids=["command", "update"])
+def test_switchover_undoes_no_change_that_is_still_on_its_way(pair, by_command):
+    old, new = pair.primary, pair.standby
+    old.put("users", "leaver", password="leaver", tags="")
+    old.put("policies", "/", "limit", pattern="^limited$", definition={"max-length": 1})
+    pair.wait_for_definitions()
+    assert new.get("users", "leaver")
+    with pair.links[old, new].hold_back():
+        old.request("DELETE", "users", "leaver")
+        old.put("policies", "/", "limit", pattern="^limited$", definition={"max-length": 2})
+        new.wait_for_replica(old, lambda replica: now_ms() - replica["answered"] > SILENT)
+        pair.begin_switchover(by_command=by_command)
+    pair.finish_switchover(old)
+    assert new.get("users", "leaver") is None
+    assert new.get("policies", "/", "limit")["definition"] == {"max-length": 2}
 
 
 def test_stream_that_is_declared_again_at_once_has_none_of_its_old_messages(pair):

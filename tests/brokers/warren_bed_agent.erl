@@ -47,7 +47,7 @@ decide_status(#{<<"region">> := Region, <<"role">> := Fields, <<"sources">> := S
     Decided = warren_agent_role:decide(#{region => Region, stored => warren_agent_role:from_fields(Fields),
                                          declared => none, peers => Peers, memory => Memory, now => Now,
                                          without_quorum => closed}),
-    {ok, Verdict} = warren_agent_promotion:hold_for_restore(fun erlang:apply/3, Decided, Memory),
+    {ok, Verdict} = warren_agent_promotion:hold_for_restore(fun erlang:apply/3, Decided, Memory, Peers),
     (maps:merge(maps:with([boot, since], Memory), Verdict))
         #{region => Region, members => [Region | Sources], peers => Peers,
           reachable => maps:get(open, Verdict)}.

@@ -75,7 +75,7 @@ class Comparison:
         if kind == "switchover":
             self.pair.switch_over()
         else:
-            self.pair.standby.catch_up(self.pair.primary)
+            self.pair.wait_for_definitions()
             self.pair.fail_over()
         self.actual.cluster = self.pair.primary
         self.compare_exports()

@@ -30,7 +30,7 @@ enforce(Broker, #{region := Region, members := Members} = Fence, Before, Now) ->
         warren_agent_watchdog:require_lease(decide_role(Cluster, Fence, Peers, Now), Fence, Watchdogs, Nodes),
     #{role := Role, open := Open} = Verdict =
         require("read a command's request",
-                warren_agent_promotion:hold_for_restore(Broker, Leased, Cluster#cluster.memory)),
+                warren_agent_promotion:hold_for_restore(Broker, Leased, Cluster#cluster.memory, Peers)),
     store_role(Broker, Cluster#cluster.stored, Role),
     %% Nobody grants a lease before there is a role.
     Rules = case Role of none -> maps:remove(automatic, Fence); _ -> Fence end,

@@ -5,7 +5,7 @@
 -module(warren_agent_handover).
 
 -export([select_replicas/2, build_directive/3, has_caught_up/2, begin_restore/3, finish_restore/3,
-         is_held_for_restore/3, describe_replica/3]).
+         is_held_for_restore/3, list_handing_over/3, describe_replica/3]).
 
 -export_type([replicas/0]).
 
@@ -135,6 +135,14 @@ is_held_for_restore(Epoch, #{epoch := Epoch, order := true},
     lists:any(fun warren_agent_journal:is_running/1, Promotions);
 is_held_for_restore(Epoch, #{epoch := Epoch, order := true}, _) -> true;
 is_held_for_restore(_, _, _) -> false.
+
+%% Returns the regions from which a promotion would be a switchover: those that are heard, unless a command or
+%% a vote has asked for a failover.
+-spec list_handing_over(non_neg_integer(), none | warren_agent_journal:request(),
+                        #{binary() => warren_agent_role:peer()}) ->
+          [binary()].
+list_handing_over(Epoch, #{epoch := Epoch, kind := <<"failover">>}, _) -> [];
+list_handing_over(_, _, Peers) -> [Region || Region := #{heard := true} <- Peers].
 
 %% Returns a replica for the page /state. Heard: when its region's last role arrived. How far it is behind
 %% does not grow once that region is silent.

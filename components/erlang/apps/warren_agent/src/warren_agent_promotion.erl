@@ -6,7 +6,7 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, promotions/0, journal/0, last_replay/0, hold_for_restore/3]).
+-export([start/1, tick/2, promotions/0, journal/0, last_replay/0, hold_for_restore/4]).
 
 -import(warren_agent_broker, [unwrap/1]).
 
@@ -56,16 +56,20 @@ journal() -> warren_agent_cache:get(journal, none).
 
 %% Keeps a region that is about to open closed, if it has to restore its replicas first, or lacks the old
 %% primary's last definitions, the offsets of its streams, or what the stack declares.
--spec hold_for_restore(broker(), warren_agent_role:verdict(), warren_agent_role:memory()) ->
+-spec hold_for_restore(broker(), warren_agent_role:verdict(), warren_agent_role:memory(),
+                       Peers :: #{binary() => warren_agent_role:peer()}) ->
           warren_agent_broker:answer(warren_agent_role:verdict()).
 hold_for_restore(Broker, #{open := true, role := {Epoch, _} = Role} = Verdict,
-                 #{opened := none, boot := Boot}) ->
+                 #{opened := none, boot := Boot}, Peers) ->
     Now = os:system_time(millisecond),
     Hold = fun(Why) -> {ok, Verdict#{open := false, why := Why}} end,
     maybe
-        {ok, IsRestoring} ?= is_held_for_restore(Broker, Epoch),
+        {ok, Request} ?= read_replica_request(Broker),
+        IsRestoring = warren_agent_handover:is_held_for_restore(Epoch, Request, journal()),
         {ok, AwaitsJob} ?= awaits_topology_job(Broker, Role),
-        IsFollowing = not IsRestoring andalso warren_agent_replication:awaits_definitions(Epoch, Now),
+        HandingOver = warren_agent_handover:list_handing_over(Epoch, Request, Peers),
+        IsFollowing =
+            not IsRestoring andalso warren_agent_replication:awaits_definitions(Epoch, HandingOver, Now),
         IsPreparing = is_map_key(replication, warren_agent_config:current())
             andalso warren_agent_streams:awaits_streams(Role, {journal(), Boot}, Now),
         if IsRestoring -> Hold(<<"it restores old messages before it opens">>);
@@ -75,7 +79,7 @@ hold_for_restore(Broker, #{open := true, role := {Epoch, _} = Role} = Verdict,
            true -> {ok, Verdict}
         end
     end;
-hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
+hold_for_restore(_, Verdict, _, _) -> {ok, Verdict}.
 
 %% An update may bring the new roles to another region first, which passes them on. A command or a vote has
 %% made its own check, which a person may have overruled.
@@ -102,13 +106,13 @@ awaits_owners(#{<<"pending">> := Epoch, <<"held">> := IsHeld}, Epoch) ->
     IsHeld =:= true orelse warren_agent_replication:lacks_owners();
 awaits_owners(_, _) -> false.
 
--spec is_held_for_restore(broker(), non_neg_integer()) -> warren_agent_broker:answer(boolean()).
-is_held_for_restore(Broker, Epoch) ->
+%% Returns the last request for a promotion, in a region that has replicas.
+-spec read_replica_request(broker()) -> warren_agent_broker:answer(none | warren_agent_journal:request()).
+read_replica_request(Broker) ->
     maybe
-        true ?= is_map_key(replication, warren_agent_config:current()) orelse {ok, false},
+        true ?= is_map_key(replication, warren_agent_config:current()) orelse {ok, none},
         {ok, Text} ?= warren_agent_parameter:read(Broker, ?REQUEST),
-        {ok, warren_agent_handover:is_held_for_restore(Epoch, warren_agent_journal:decode_request(Text),
-                                                       journal())}
+        {ok, warren_agent_journal:decode_request(Text)}
     end.
 
 %% The epoch of this region's last promotion and the end of its replay, for other regions.

@@ -3,7 +3,7 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, last_report/0, awaits_definitions/2, is_outdated/0, lacks_owners/0, fence_users/2]).
+-export([start/1, tick/2, last_report/0, awaits_definitions/3, is_outdated/0, lacks_owners/0, fence_users/2]).
 
 -export_type([report/0]).
 
@@ -13,8 +13,10 @@
 
 %% Milliseconds for which a report counts when no new one can be had, as during an election.
 -define(STALE, 3000).
-%% Milliseconds for which a region that could open waits for definitions at most.
--define(HOLD, 2000).
+%% Milliseconds for which a region that could open waits for definitions at most, in a failover and in a
+%% switchover. They travel behind the messages, and a sender may pause for 2 s between two exports.
+-define(FAILOVER_HOLD, 2000).
+-define(SWITCHOVER_HOLD, 15_000).
 -define(TIMES, [complete_until, acknowledged_until, followed_until, answered, counted, time]).
 
 %% The state is the time of the last report.
@@ -26,16 +28,22 @@ last_report() -> warren_agent_cache:get({replication, report}, #{replicas => #{}
 
 %% Says whether a region that could open at an epoch has yet to apply what the old primary changed before it
 %% closed. Later that would undo what applications have declared here. A silent primary is not waited for.
--spec awaits_definitions(non_neg_integer(), integer()) -> boolean().
-awaits_definitions(Epoch, Now) ->
+%% HandingOver: the regions from which this one would take over by a switchover. The replica of such a region
+%% may be silent for seconds, while a large message is on its way.
+-spec awaits_definitions(non_neg_integer(), HandingOver :: [binary()], integer()) -> boolean().
+awaits_definitions(Epoch, HandingOver, Now) ->
     Since = case warren_agent_cache:get({replication, hold}, none) of
                 {Epoch, Earlier} -> Earlier;
                 _ -> Now
             end,
     warren_agent_cache:put({replication, hold}, {Epoch, Since}),
-    abs(Now - Since) < ?HOLD andalso
-        [Until || _ := #{followed_until := Until, answered := Answered} <- maps:get(replicas, last_report()),
-                  is_integer(Until), Until < Since, Now - Answered < ?HOLD] =/= [].
+    Behind = #{Source => Replica
+               || Source := #{followed_until := Until} = Replica <- maps:get(replicas, last_report()),
+                  is_integer(Until), Until < Since},
+    Answering = [Source || Source := #{answered := Answered} <- Behind, Now - Answered < ?FAILOVER_HOLD],
+    Waited = abs(Now - Since),
+    (Waited < ?FAILOVER_HOLD andalso Answering =/= [])
+        orelse (Waited < ?SWITCHOVER_HOLD andalso maps:with(HandingOver, Behind) =/= #{}).
 
 %% Says whether another region has told of changes of the stack that this one lacks.
 -spec is_outdated() -> boolean().
@@ -73,7 +81,7 @@ keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased}
                                            warren_agent_voter:last_sync_report())),
     warren_agent_streams:record_report(last_report(), Now),
     case warren_agent_cache:get({replication, hold}, none) of
-        {_, Since} when abs(Now - Since) < ?HOLD -> warren_agent_worker:wake(warren_agent_fence);
+        {_, Since} when abs(Now - Since) < ?SWITCHOVER_HOLD -> warren_agent_worker:wake(warren_agent_fence);
         _ -> ok
     end,
     Now;

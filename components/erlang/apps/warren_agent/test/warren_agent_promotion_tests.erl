@@ -151,10 +151,28 @@ a_journal_of_another_version_is_not_replaced_test() ->
 opens(IsOutdated, Declared) ->
     warren_agent_cache:put({replication, report}, #{replicas => #{?E => #{outdated => IsOutdated}}}),
     put({parameter, warren_fence}, [{<<"epoch">>, Declared}, {<<"primary">>, ?W}, {<<"users">>, []}]),
-    Verdict = #{open => true, role => {2, ?W}, why => <<>>},
-    {ok, #{open := Open}} =
-        warren_agent_promotion:hold_for_restore(broker(none), Verdict, #{opened => none, boot => <<"b">>}),
+    opens(#{}).
+
+opens(Peers) ->
+    {Verdict, Memory} = {#{open => true, role => {2, ?W}, why => <<>>}, #{opened => none, boot => <<"b">>}},
+    {ok, #{open := Open}} = warren_agent_promotion:hold_for_restore(broker(none), Verdict, Memory, Peers),
     Open.
+
+only_a_switchover_waits_for_the_definitions_of_a_silent_replica_test() ->
+    Opens = fun(IsHeard, Request) ->
+                    _ = begin_west(),
+                    warren_agent_cache:put(config, (warren_agent_config:current())#{replication => #{}}),
+                    Replicas = #{?E => #{followed_until => 0, answered => 0}},
+                    warren_agent_cache:put({replication, report}, #{replicas => Replicas, unreleased => #{}}),
+                    Fields = Request#{v => 1, id => <<"id">>, from => ?E, margin_ms => 0},
+                    put({parameter, warren_promotion_request}, iolist_to_binary(json:encode(Fields))),
+                    opens(#{?E => #{heard => IsHeard}})
+            end,
+    ?assertNot(Opens(true, #{epoch => 2, kind => planned})),
+    %% An update leaves an earlier request as it is.
+    ?assertNot(Opens(true, #{epoch => 1, kind => failover})),
+    ?assert(Opens(true, #{epoch => 2, kind => failover})),
+    ?assert(Opens(false, #{epoch => 2, kind => planned})).
 
 an_outdated_region_that_the_stack_file_promotes_waits_for_its_topology_job_test() ->
     _ = begin_west(),

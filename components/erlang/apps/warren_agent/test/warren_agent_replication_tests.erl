@@ -47,9 +47,11 @@ a_fence_fails_with_the_plugin_and_does_not_ask_without_it_test() ->
     warren_agent_fake:agent(west),
     ?assertEqual({ok, []}, Fence(#{})).
 
-awaits(Replica, Now) ->
+awaits(Replica, Now) -> awaits(Replica, [], Now).
+
+awaits(Replica, HandingOver, Now) ->
     warren_agent_cache:put({replication, report}, #{replicas => #{?E => Replica}}),
-    warren_agent_replication:awaits_definitions(2, Now).
+    warren_agent_replication:awaits_definitions(2, HandingOver, Now).
 
 region_opens_with_the_last_definitions_or_after_a_short_wait_test() ->
     begin_agent(),
@@ -57,6 +59,16 @@ region_opens_with_the_last_definitions_or_after_a_short_wait_test() ->
     ?assert(awaits(#{followed_until => 9999, answered => 10_400}, 10_500)),
     ?assertNot(awaits(#{followed_until => 10_100, answered => 10_400}, 10_500)),
     ?assertNot(awaits(#{followed_until => 0, answered => 12_000}, 12_000)).
+
+switchover_waits_for_definitions_that_travel_behind_a_large_message_test() ->
+    begin_agent(),
+    Behind = #{followed_until => 4000, answered => 5000},
+    ?assert(awaits(Behind, [?E], 10_000)),
+    ?assert(awaits(Behind, [?E], 24_999)),
+    ?assertNot(awaits(Behind, [<<"north">>], 13_000)),
+    ?assertNot(awaits(Behind#{followed_until := 10_000}, [?E], 13_000)),
+    ?assertNot(awaits(Behind#{followed_until := none}, [?E], 13_000)),
+    ?assertNot(awaits(Behind, [?E], 25_000)).
 
 silent_primary_and_other_standbys_are_not_waited_for_test() ->
     begin_agent(),
