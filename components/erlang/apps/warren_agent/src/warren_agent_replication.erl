@@ -33,17 +33,18 @@ last_report() -> warren_agent_cache:get({replication, report}, #{replicas => #{}
 -spec awaits_definitions(non_neg_integer(), HandingOver :: [binary()], integer()) -> boolean().
 awaits_definitions(Epoch, HandingOver, Now) ->
     Since = case warren_agent_cache:get({replication, hold}, none) of
-                {Epoch, Earlier} -> Earlier;
+                {Epoch, Earlier, _} -> Earlier;
                 _ -> Now
             end,
-    warren_agent_cache:put({replication, hold}, {Epoch, Since}),
     Behind = #{Source => Replica
                || Source := #{followed_until := Until} = Replica <- maps:get(replicas, last_report()),
                   is_integer(Until), Until < Since},
     Answering = [Source || Source := #{answered := Answered} <- Behind, Now - Answered < ?FAILOVER_HOLD],
     Waited = abs(Now - Since),
-    (Waited < ?FAILOVER_HOLD andalso Answering =/= [])
-        orelse (Waited < ?SWITCHOVER_HOLD andalso maps:with(HandingOver, Behind) =/= #{}).
+    Waits = (Waited < ?FAILOVER_HOLD andalso Answering =/= [])
+        orelse (Waited < ?SWITCHOVER_HOLD andalso maps:with(HandingOver, Behind) =/= #{}),
+    warren_agent_cache:put({replication, hold}, {Epoch, Since, Waits}),
+    Waits.
 
 %% Says whether another region has told of changes of the stack that this one lacks.
 -spec is_outdated() -> boolean().
@@ -81,7 +82,7 @@ keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased}
                                            warren_agent_voter:last_sync_report())),
     warren_agent_streams:record_report(last_report(), Now),
     case warren_agent_cache:get({replication, hold}, none) of
-        {_, Since} when abs(Now - Since) < ?SWITCHOVER_HOLD -> warren_agent_worker:wake(warren_agent_fence);
+        {_, Since, true} when abs(Now - Since) < ?SWITCHOVER_HOLD -> warren_agent_worker:wake(warren_agent_fence);
         _ -> ok
     end,
     Now;

@@ -70,6 +70,20 @@ switchover_waits_for_definitions_that_travel_behind_a_large_message_test() ->
     ?assertNot(awaits(Behind#{followed_until := none}, [?E], 13_000)),
     ?assertNot(awaits(Behind, [?E], 25_000)).
 
+a_report_wakes_the_fence_only_while_it_waits_for_definitions_test_() ->
+    {spawn,
+     fun() ->
+             begin_agent(),
+             true = register(warden_fence, self()),
+             Wakes = fun(Until) ->
+                             _ = awaits(#{followed_until => Until}, [?E], 100_000),
+                             _ = tick(0, #{{warren_replication, direct} => report()}),
+                             receive {'$gen_cast', soon} -> true after 0 -> false end
+                     end,
+             ?assertEqual([true, false], [Wakes(0), Wakes(100_000)]),
+             true = unregister(warden_fence)
+     end}.
+
 silent_primary_and_other_standbys_are_not_waited_for_test() ->
     begin_agent(),
     ?assertNot(awaits(#{followed_until => 0, answered => 5000}, 10_000)),
