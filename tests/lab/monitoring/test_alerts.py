@@ -351,4 +351,4 @@ def test_series_count_stays_within_the_plans_estimate(stack: Watched) -> None:
         print(f"{region}: {counted['value'][1]} series, at most {most}")
         # The estimate has room for clients' queues, which this stack lacks.
         declared = most - _CLIENT_QUEUE * MAX_CLIENT_QUEUES
-        assert declared / 3 < int(counted["value"][1]) <= most
+        assert declared / 3 < int(counted["value"][1]) <= declared
