@@ -25,5 +25,8 @@ def test_plan_shows_maximum_series_per_monitored_region() -> None:
     )
     (line,) = describe_series_limits(steps)
     both = f"{east[0]} {east[1]}, {west[0]} {west[1]}"
-    assert line.startswith(f"monitoring: maximum time series: {both}; ")
+    assert (
+        line
+        == f"monitoring: maximum time series: {both}; this includes queues that clients declare"
+    )
     assert list(describe_series_limits(registered(stack()).steps())) == []
