@@ -1,6 +1,6 @@
-"""An upper bound of the series in a region's Prometheus. Clients can't raise it.
+"""An upper bound of the series in a region's Prometheus, but for those of active alerts.
 
-A lab test of the alerts compares it with the series of a running region.
+Clients can't raise it. A lab test of the alerts compares it with the series of a running region.
 """
 
 from __future__ import annotations

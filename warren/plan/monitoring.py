@@ -19,4 +19,4 @@ def describe_series_limits(steps: Iterable[Step]) -> Iterator[str]:
     }
     if regions:
         counts = ", ".join(f"{name} {count:,.0f}" for name, count in sorted(regions.items()))
-        yield f"monitoring: maximum time series: {counts}; this includes queues that clients declare"
+        yield f"monitoring: maximum time series: {counts}; with clients' queues, without active alerts"

@@ -27,6 +27,6 @@ def test_plan_shows_maximum_series_per_monitored_region() -> None:
     both = f"{east[0]} {east[1]}, {west[0]} {west[1]}"
     assert (
         line
-        == f"monitoring: maximum time series: {both}; this includes queues that clients declare"
+        == f"monitoring: maximum time series: {both}; with clients' queues, without active alerts"
     )
     assert list(describe_series_limits(registered(stack()).steps())) == []
