@@ -32,7 +32,7 @@ child_spec(Context) ->
 -spec start_link(warren_agent_worker:context()) -> {ok, pid()} | {error, term()}.
 start_link(#{port := Port} = Context) -> listen(Port, fun render_page/3, Context).
 
-%% A process that serves a port, linked to the caller. The port is closed when it ends.
+%% A process that serves a port, linked to the caller. The port closes a moment after the process ends.
 -spec listen(inet:port_number(), handler(), warren_agent_worker:context()) -> {ok, pid()} | {error, term()}.
 listen(Port, Handler, Context) ->
     proc_lib:start_link(?MODULE, init_listener, [Port, Handler, Context]).

@@ -28,7 +28,7 @@ tick(Listening, Context) ->
 handle_message({'EXIT', Process, _}, {_, Process}, _) -> none;
 handle_message(_, Listening, _) -> Listening.
 
-%% Returns when the port is free.
+%% Returns when the listener has ended. Its port closes a moment later.
 -spec stop(listening(), warren_agent_worker:context()) -> none.
 stop(none, _) -> none;
 stop({_, Process}, _) ->

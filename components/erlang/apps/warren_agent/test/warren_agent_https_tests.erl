@@ -2,7 +2,7 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
--export([context/0, get_page/2, closed/2]).
+-export([context/0, get_page/2, await_closed_port/1]).
 
 -define(PORT, 25_681).
 
@@ -51,11 +51,11 @@ read(Socket, Before) ->
         {error, _} -> Before
     end.
 
-%% Waits until nobody listens at a port.
-closed(Port, Times) when Times > 0 ->
+%% Waits until nobody listens at a port. The test's timeout is the limit.
+await_closed_port(Port) ->
     case gen_tcp:connect({127, 0, 0, 1}, Port, []) of
         {error, _} -> ok;
-        {ok, Socket} -> _ = gen_tcp:close(Socket), timer:sleep(20), closed(Port, Times - 1)
+        {ok, Socket} -> _ = gen_tcp:close(Socket), timer:sleep(20), await_closed_port(Port)
     end.
 
 over_tls_test_() ->
@@ -70,9 +70,9 @@ over_tls_test_() ->
                Long = [<<"GET / HTTP/1.1\r\n">>, [<<"a: b\r\n">> || _ <- lists:seq(1, 100)], <<"\r\n">>],
                [?assertMatch(<<"HTTP/1.1 400", _/binary>>, get_page(?PORT, Bad))
                 || Bad <- [<<"\r\n\r\nwhat\r\n\r\n">>, Long]],
-               %% The port is free once the process has ended.
+               %% The port closes a moment after the process has ended.
                true = exit(Listener, kill),
-               ok = closed(?PORT, 100),
+               ok = await_closed_port(?PORT),
                {ok, _} = warren_agent_https:start_link(Context),
                ?assertMatch(<<"HTTP/1.1 200", _/binary>>, get_page(?PORT, Get))
        end)}.

@@ -44,10 +44,10 @@ port_is_open_while_fencing_is_on_test_() ->
                receive {'EXIT', Process, _} = Ended -> ok end,
                ?assertEqual(None, warren_agent_primary_endpoint:handle_message(Ended, Listening, Context)),
                %% The socket closes a moment after its owner has ended. A worker would try again next turn.
-               ok = warren_agent_https_tests:closed(?PORT, 100),
+               ok = warren_agent_https_tests:await_closed_port(?PORT),
                Again = Tick(None, Fence),
                ?assertEqual(Again, warren_agent_primary_endpoint:handle_message(Ended, Again, Context)),
                ?assertMatch(<<"HTTP/1.1 503", _/binary>>, asked()),
                ?assertEqual(None, Tick(Again, off)),
-               ok = warren_agent_https_tests:closed(?PORT, 100)
+               ok = warren_agent_https_tests:await_closed_port(?PORT)
        end)}.
