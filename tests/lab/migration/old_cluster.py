@@ -7,9 +7,11 @@ import pika
 
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate
 from tests.lab.waiting import poll_until
+from tests.support.patience import PATIENCE
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import make_reference
 from warren.clients.rabbitmq import Login, ManagementError, open_management_url
+from warren.clients.streams import exec_in_pod
 from warren.lab.pki import CertificateAuthority
 
 PASSWORD = "p@ss:w/rd %41&?"
@@ -128,6 +130,11 @@ class OldCluster(Estate):
             },
         )
         poll_until(self._is_clustered)
+        # A node is "running" while it still boots. RabbitMQ 3.10 starts no new vhost on such a node,
+        # and then waits for the vhost there in vain.
+        command = ["rabbitmqctl", "await_startup"]
+        booted = exec_in_pod(api, "default", "old", command, container="second", seconds=PATIENCE)
+        assert booted.code == 0, booted
         with self.management("guest", "guest") as management:
             management.post("/api/definitions", _definitions())
         poll_until(lambda: self.get(f"/api/queues/{VHOST}/{QUEUE}").get("synchronised_slave_nodes"))
