@@ -51,7 +51,7 @@ read(Socket, Before) ->
         {error, _} -> Before
     end.
 
-%% Waits until nobody listens at a port. The test's timeout is the limit.
+%% Waits until nobody listens at a port. The runner's limit for all tests ends the wait.
 await_closed_port(Port) ->
     case gen_tcp:connect({127, 0, 0, 1}, Port, []) of
         {error, _} -> ok;
