@@ -181,10 +181,15 @@ bench-failover-update: venv ## a failover by the real Pulumi, with and without o
 bench-failover: venv ## ten failovers by chance at 1,000 msg/s, one by the workflow and two by pulumi up, in labs of their own (about 30 minutes; RUNS=3 for fewer)
 	@$(VENV)/bin/python -m benchmarks.failover --runs $(or $(RUNS),10)
 
+# checkov does not install for Python 3.15 yet, so it has a lock of its own.
+CHECKOV := 3.4.20
+
 lock: venv ## uv.lock and requirements.txt, from the dependency groups of pyproject.toml
 	@$(VENV)/bin/uv lock
 	@echo '# Generated from uv.lock by `make lock`. Do not edit.' > requirements.txt
 	@$(VENV)/bin/uv export --frozen --only-group runtime --no-header >> requirements.txt
+	@echo checkov==$(CHECKOV) | $(VENV)/bin/uv pip compile - --quiet --no-config --python-version 3.14 --universal --generate-hashes \
+		--no-annotate --custom-compile-command 'make lock' --output-file tests/unit/rendered/checkov.txt
 
 clean: down ## also the virtual environment
 	@rm -rf $(VENV) .warren .lab

@@ -63,7 +63,7 @@ pulumi.export("client", shop.credentials("shop", clusters[0])["client.json"])
 """
 _MAKE_CA = (
     "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=benchmark "
-    "-keyout ca.key -out ca.crt"
+    "-addext keyUsage=critical,keyCertSign,cRLSign -keyout ca.key -out ca.crt"
 )
 _UP = ("up", "--yes", "--skip-preview")
 _FAILED_OVER = {"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]}

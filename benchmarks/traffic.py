@@ -10,7 +10,7 @@ import ssl
 import threading
 import time
 from collections import Counter
-from typing import Any
+from typing import Any, cast
 
 import pika
 from pika.spec import Basic
@@ -65,13 +65,14 @@ class Publisher:
         with contextlib.suppress(*Lost), losses_by_their_name():
             self._connection = pika.SelectConnection(
                 self._parameters,
-                on_open_callback=lambda found: found.channel(
-                    on_open_callback=self._on_channel_open
-                ),
+                on_open_callback=self._on_open,
                 on_open_error_callback=self._on_closed,
                 on_close_callback=self._on_closed,
             )
             self._connection.ioloop.start()
+
+    def _on_open(self, connection: Any) -> None:
+        connection.channel(on_open_callback=self._on_channel_open)
 
     def _on_closed(self, connection: Any, _why: object) -> None:
         connection.ioloop.stop()
@@ -136,8 +137,10 @@ class Consumer:
             for method, _, body in channel.consume(QUEUE, inactivity_timeout=0.2):
                 if self._over.is_set():
                     return
-                if method is not None and body is not None and method.delivery_tag > self._stuck:
-                    channel.basic_ack(method.delivery_tag)
+                if method is None or body is None:
+                    continue
+                if (tag := cast("int", method.delivery_tag)) > self._stuck:
+                    channel.basic_ack(tag)
                     self.settled.add(body.decode())
 
 
@@ -152,6 +155,6 @@ def drain_queue(outputs: StackOutputs[str], region: str) -> Counter[str]:
         for method, _, body in channel.consume(QUEUE, inactivity_timeout=2):
             if method is None or body is None:
                 break
-            channel.basic_ack(method.delivery_tag)
+            channel.basic_ack(cast("int", method.delivery_tag))
             deliveries[body.decode()] += 1
     return deliveries

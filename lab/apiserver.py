@@ -62,6 +62,8 @@ class ApiServer:
     ) -> bytes | None:
         try:
             tls = ssl.create_default_context(cafile=self.pki / "ca.crt")
+            # The certificates of a lab that an earlier release has started lack key identifiers.
+            tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
             tls.load_cert_chain(self.pki / "admin.crt", self.pki / "admin.key")
             plain = call_in_namespace(
                 self.namespace,
@@ -73,7 +75,7 @@ class ApiServer:
                 connection.request(method, path, json.dumps(body) if body else None, headers)
                 response = connection.getresponse()
                 text = response.read()
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return None
         return text if response.status in (http.client.OK, http.client.CREATED) else None
 

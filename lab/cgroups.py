@@ -146,7 +146,7 @@ def read_cpu_usage(name: str, root: Path = ROOT) -> CpuUsage | None:
             if cgroup_version(root) == 2
             else int((root / "cpuacct" / name / "cpuacct.usage").read_text()) / 1e9
         )
-    except (OSError, KeyError, ValueError):
+    except OSError, KeyError, ValueError:
         return None
     return CpuUsage(seconds, counters.get("nr_periods", 0), counters.get("nr_throttled", 0))
 

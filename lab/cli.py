@@ -23,14 +23,16 @@ from warren.lab.node_pool import NodePool
 app = typer.Typer(
     no_args_is_help=True,
     add_completion=False,
-    help="Real Kubernetes regions with a WAN between them, on this machine.",
+    description="Real Kubernetes regions with a WAN between them, on this machine.",
 )
 
 Directory = Annotated[
-    Path, typer.Option("--state-dir", help="Where the lab is kept; one lab a directory.")
+    Path, typer.Option("--state-dir", description="Where the lab is kept; one lab a directory.")
 ]
-Json = Annotated[bool, typer.Option("--json", help="Print the result as JSON.")]
-Broker = Annotated[int | None, typer.Option(min=0, help="Only this broker: 1 for rabbitmq-1.")]
+Json = Annotated[bool, typer.Option("--json", description="Print the result as JSON.")]
+Broker = Annotated[
+    int | None, typer.Option(ge=0, description="Only this broker: 1 for rabbitmq-1.")
+]
 
 _STARTED = time.monotonic()
 
@@ -45,19 +47,22 @@ def _print_result(result: dict[str, Any], text: str, as_json: bool) -> None:
 
 @app.command()
 def up(
-    regions: Annotated[str, typer.Option(help="Names, with commas.")] = "east,west",
+    regions: Annotated[str, typer.Option(description="Names, with commas.")] = "east,west",
     with_image: Annotated[
-        list[str] | None, typer.Option(help="Further RabbitMQ series: 4.2, 4.0, 3.10.")
+        list[str] | None, typer.Option(description="Further RabbitMQ series: 4.2, 4.0, 3.10.")
     ] = None,
     cpus: Annotated[
-        float | None, typer.Option(help="Processors that each region may use; 0 for all.")
+        float | None, typer.Option(description="Processors that each region may use; 0 for all.")
     ] = None,
     memory_volumes: Annotated[
         int | None,
-        typer.Option(help="MiB of memory that each region's volumes are kept in; for a new lab."),
+        typer.Option(
+            description="MiB of memory that each region's volumes are kept in; for a new lab."
+        ),
     ] = None,
     nodes: Annotated[
-        int | None, typer.Option(help="Nodes of each new region, in three zones; 1 by default.")
+        int | None,
+        typer.Option(description="Nodes of each new region, in three zones; 1 by default."),
     ] = None,
     state_dir: Directory = DEFAULT_DIRECTORY,
     as_json: Json = False,
@@ -80,7 +85,9 @@ def up(
 
 @app.command()
 def down(
-    keep_disks: Annotated[bool, typer.Option(help="Keep what the regions have stored.")] = False,
+    keep_disks: Annotated[
+        bool, typer.Option(description="Keep what the regions have stored.")
+    ] = False,
     state_dir: Directory = DEFAULT_DIRECTORY,
 ) -> None:
     """End all of the lab, also what a killed run has left. Runs again without harm."""
@@ -174,7 +181,7 @@ def _add_region_command(name: str, text: str, action: Callable[[Lab, str], None]
 _add_region_command("kill", "{} is dead; its disks stay.", Lab.kill)
 _add_region_command("start", "{} is back.", Lab.start)
 
-node_app = typer.Typer(no_args_is_help=True, help="One node of a region that has several.")
+node_app = typer.Typer(no_args_is_help=True, description="One node of a region that has several.")
 app.add_typer(node_app, name="node")
 
 
@@ -203,7 +210,7 @@ _add_node_command("start", "{} is back.", NodePool.start)
 @node_app.command("kill")
 def kill_node(
     node: str,
-    with_volumes: Annotated[bool, typer.Option(help="Lose its pods' volumes too.")] = False,
+    with_volumes: Annotated[bool, typer.Option(description="Lose its pods' volumes too.")] = False,
     state_dir: Directory = DEFAULT_DIRECTORY,
 ) -> None:
     """End a node at once, as a power failure does."""
@@ -214,7 +221,7 @@ def kill_node(
 @app.command()
 def build(
     every: Annotated[
-        bool, typer.Option("--all", help="All RabbitMQ series that Debian has.")
+        bool, typer.Option("--all", description="All RabbitMQ series that Debian has.")
     ] = False,
     state_dir: Directory = DEFAULT_DIRECTORY,
 ) -> None:
@@ -264,7 +271,9 @@ def _run_in_namespace_and_exit(
 def logs(
     region: str,
     part: str,
-    node: Annotated[str | None, typer.Option(help="Of this node, if there are several.")] = None,
+    node: Annotated[
+        str | None, typer.Option(description="Of this node, if there are several.")
+    ] = None,
     state_dir: Directory = DEFAULT_DIRECTORY,
 ) -> None:
     """Print the log of a region's part: logs east kubelet."""

@@ -6,10 +6,10 @@ drop packets.
 
 from __future__ import annotations
 
-import ctypes
 import fcntl
 import ipaddress
 import json
+import os
 import shutil
 import socket
 import subprocess
@@ -18,7 +18,7 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from warren.lab import COMMAND
 from warren.lab.errors import LabError, wait_for
@@ -27,11 +27,6 @@ from warren.lab.processes import Processes, kill_processes, pids_with_argument
 
 CLAIM_LOCK = Path("/run/warren-networks.lock")
 """A lab holds this lock while it chooses a free network, since other labs on the machine do the same."""
-
-Result = TypeVar("Result")
-
-_CLONE_NEWNET = 0x40000000
-"""CLONE_NEWNET, setns(2)."""
 
 
 def run_command(*command: str, check: bool = True, namespace: str | None = None) -> str:
@@ -246,7 +241,7 @@ def can_resolve(namespace: str, server: str, name: str) -> bool:
     return done.returncode == 0
 
 
-def call_in_namespace(namespace: str, work: Callable[[], Result]) -> Result:
+def call_in_namespace[Result](namespace: str, work: Callable[[], Result]) -> Result:
     """Calls `work` in a network namespace, and returns its result. Sockets that it creates stay there.
 
     It runs in a temporary thread, since setns(2) changes only the calling thread.
@@ -254,9 +249,7 @@ def call_in_namespace(namespace: str, work: Callable[[], Result]) -> Result:
 
     def enter_and_call() -> Result:
         with Path(f"/run/netns/{namespace}").open("rb") as file:
-            # os.setns came with Python 3.12.
-            if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), _CLONE_NEWNET):
-                raise OSError(ctypes.get_errno(), f"no way into the network of {namespace}")
+            os.setns(file, os.CLONE_NEWNET)
         return work()
 
     with ThreadPoolExecutor(1) as thread:

@@ -102,7 +102,8 @@ class CertificateAuthority:
             builder = builder.add_extension(
                 x509.SubjectAlternativeName(alternatives), critical=False
             )
-        certificate = builder.sign(self._key, hashes.SHA256())
+        issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key())
+        certificate = builder.add_extension(issuer, critical=False).sign(self._key, hashes.SHA256())
         write_private(key_file, _key_to_pem(key))
         write_private(certificate_file, certificate.public_bytes(serialization.Encoding.PEM))
         return certificate_file, key_file
@@ -130,4 +131,5 @@ def _certificate_builder(
         # A clock that is a little behind must not make a new certificate invalid.
         .not_valid_before(now - datetime.timedelta(minutes=5))
         .not_valid_after(now + LIFETIME)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
     )

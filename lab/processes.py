@@ -78,7 +78,7 @@ class Processes:
         """Returns the process's pid; None if it is not running."""
         try:
             record = json.loads((self.pids / f"{name}.json").read_text())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None
         recorded_start = record.get("start")
         return (

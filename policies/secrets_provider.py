@@ -56,7 +56,7 @@ def check_key_location(provider: str, stack: str, regions: Any, dr: Any) -> list
     try:
         primary, standbys = dr["primary"], dr["standby"]
         location = regions[primary]["region"]
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         return []  # there is no standby, or the file names no cloud region
     if not standbys or not location or _find_key_location(provider) != location:
         return []

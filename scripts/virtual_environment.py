@@ -21,7 +21,7 @@ import time
 import venv
 from pathlib import Path
 
-OLDEST = (3, 11)
+OLDEST = (3, 15)
 ROOT = Path(__file__).resolve().parents[1]
 LOCKED = ["--require-hashes", "--only-binary", ":all:"]
 # Proton has no wheel for Linux. It is built by the locked setuptools of its group.
@@ -43,7 +43,7 @@ def main(arguments: list[str] | None = None) -> int:
     if sys.version_info < OLDEST:
         print(
             f"warren needs Python {OLDEST[0]}.{OLDEST[1]} or newer, and this is "
-            f"{sys.version.split()[0]}: make PYTHON=python3.12 ... names another.",
+            f"{sys.version.split()[0]}: make PYTHON=python3.15 ... names another.",
             file=sys.stderr,
         )
         return 1

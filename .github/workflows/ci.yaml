@@ -31,10 +31,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
+          go-version-file: warren/observe/load/go/go.mod
           cache: false
       - name: Install the Pulumi CLI
         if: matrix.target == 'test-journey'
@@ -58,9 +58,9 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { system: ubuntu-24.04, python: "3.11", sdk: lowest-direct }
+          - { system: ubuntu-24.04, python: "3.15", sdk: lowest-direct }
           - { system: ubuntu-24.04, python: "3.x", sdk: highest }
-          - { system: macos-15, python: "3.12", sdk: pinned }
+          - { system: macos-15, python: "3.15", sdk: pinned }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -92,10 +92,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
+          go-version-file: warren/observe/load/go/go.mod
           cache: false
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0

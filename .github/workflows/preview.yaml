@@ -26,7 +26,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - name: Test the program
         run: |
           python -m venv .venv
@@ -53,7 +53,7 @@ jobs:
           fetch-depth: 0 # the plan compares with the base branch
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - name: Install what the program needs
         run: |
           python -m venv .venv

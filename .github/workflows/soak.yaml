@@ -26,10 +26,12 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.12"
+          python-version: | # the last is the default; checkov needs the first
+            3.14
+            3.15
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
+          go-version-file: warren/observe/load/go/go.mod
           cache: false
       - name: Install the keys of the images' packages
         run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 import pulumi
 from pulumi_kubernetes import meta, storage
@@ -25,8 +25,6 @@ from warren.components.settings.keywords.validation import (
 )
 from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import as_input
-
-_Model = TypeVar("_Model", bound=Model)
 
 _OBJECT_NAME = r"(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*"
 
@@ -76,9 +74,9 @@ def create_storage_class(
     )
 
 
-def parse_storage_arguments(
-    component: str, name: str, model: type[_Model], arguments: Mapping[str, Any]
-) -> _Model:
+def parse_storage_arguments[SomeModel: Model](
+    component: str, name: str, model: type[SomeModel], arguments: Mapping[str, Any]
+) -> SomeModel:
     """Validates the name and the arguments of a storage class. None stands for an argument that is left out.
 
     Args:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 import pulumi
 
@@ -11,12 +11,10 @@ from warren.components.hold.outage import get_outage
 from warren.components.shared.inputs import replace_unknown
 from warren.components.state.deployed import get_known_state
 
-_Value = TypeVar("_Value")
 
-
-def hold_output(
-    component: pulumi.Resource, name: str, wanted: pulumi.Input[_Value]
-) -> pulumi.Output[_Value]:
+def hold_output[Value](
+    component: pulumi.Resource, name: str, wanted: pulumi.Input[Value]
+) -> pulumi.Output[Value]:
     """Returns the value that the last update has registered under a name; outside a failover, `wanted`."""
     deployed = read_held_outputs(component)
     if name not in deployed:
@@ -34,7 +32,7 @@ def read_held_outputs(component: pulumi.Resource) -> Mapping[str, Any]:
     )
 
 
-class DeployedEntries(dict[str, _Value]):
+class DeployedEntries[Value](dict[str, Value]):
     """The deployed entries of an output, such as users' passwords.
 
     A program may index the output by a key that it has just declared. That must not fail the failover.
@@ -42,15 +40,15 @@ class DeployedEntries(dict[str, _Value]):
 
     def __init__(
         self,
-        deployed: Mapping[str, _Value],
-        declared: Mapping[str, _Value],
+        deployed: Mapping[str, Value],
+        declared: Mapping[str, Value],
         warn: Callable[[str], None],
     ) -> None:
         super().__init__(deployed)
         self._declared = declared
         self._warn = warn
 
-    def __missing__(self, key: str) -> _Value:
+    def __missing__(self, key: str) -> Value:
         value = self._declared[key]
         self._warn(key)
         return value

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import pulumi
 
@@ -36,7 +36,6 @@ from warren.components.state.resources import (
     read_texts,
 )
 
-_Value = TypeVar("_Value")
 _Client = ClientOutputs[pulumi.Input[str]]
 _Outputs = StackOutputs[pulumi.Input[str]]
 
@@ -145,6 +144,8 @@ def _match_form(endpoint: Endpoint[str], wanted: Endpoint[Any] | None) -> Endpoi
     return endpoint
 
 
-def _order_keys(deployed: Mapping[str, _Value], wanted: Mapping[str, object]) -> dict[str, _Value]:
+def _order_keys[Value](
+    deployed: Mapping[str, Value], wanted: Mapping[str, object]
+) -> dict[str, Value]:
     """A Secret has them in the program's order, and must not change for the order alone."""
     return {key: deployed[key] for key in (*wanted, *deployed) if key in deployed}

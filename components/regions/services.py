@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from typing import Any, TypeVar
+from typing import Any
 
 import pulumi
 from pulumi_kubernetes import core, meta
@@ -49,8 +49,6 @@ from warren.components.topology import (
 )
 from warren.components.topology.owner_revision import must_await_owners
 from warren.components.topology.revision import add_serial
-
-_Value = TypeVar("_Value")
 
 
 @dataclass(frozen=True)
@@ -126,9 +124,9 @@ def create_services(
     return RegionServices(topology)
 
 
-def _select_users(
-    by_user: Mapping[str, _Value], region: str, stack: SharedParts
-) -> dict[str, _Value]:
+def _select_users[Value](
+    by_user: Mapping[str, Value], region: str, stack: SharedParts
+) -> dict[str, Value]:
     """Returns the entries of the users that a region has: a bare witness has none of an application."""
     is_witness = region == stack.settings.bare_witness
     return {

@@ -295,7 +295,7 @@ def _read_structured_value(config: pulumi.Config, key: str) -> Any:
     others."""
     try:
         return config.get_object(key)
-    except (pulumi.ConfigTypeError, ValueError, RecursionError):
+    except pulumi.ConfigTypeError, ValueError, RecursionError:
         return config.get(key)
 
 

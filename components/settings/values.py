@@ -382,7 +382,7 @@ RoutingKey = Annotated[str, AfterValidator(_validate_routing_key)]
 def _validate_certificate(value: str) -> str:
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=value)
-    except (ssl.SSLError, ValueError, TypeError):
+    except ssl.SSLError, ValueError, TypeError:
         raise ValueError("not a certificate; write the CA's certificate in PEM") from None
     return value
 

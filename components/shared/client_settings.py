@@ -11,10 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
-from typing import Any, Generic, TypeVar
+from typing import Any
 from urllib.parse import quote
-
-Text = TypeVar("Text")
 
 _STOCK_HEARTBEAT = 60
 
@@ -26,7 +24,7 @@ PUBLIC_CA = "public"
 
 
 @dataclass(frozen=True)
-class Endpoint(Generic[Text]):
+class Endpoint[Text]:
     """Where a client connects.
 
     Attributes:
@@ -86,7 +84,7 @@ class Publish:
 
 
 @dataclass(frozen=True)
-class ClientOutputs(Generic[Text]):
+class ClientOutputs[Text]:
     """Everything that clients need to connect, except for username and password.
 
     Attributes:

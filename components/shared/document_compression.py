@@ -15,14 +15,24 @@ MAX_OBJECT_BYTES = 2**20
 MAX_AGENT_CONFIGURATION_BYTES = 8 * 2**20
 """Bytes before packing that an agent's memory limit allows (`components/roles/agent/container.py`)."""
 
+_SYSTEM_OFFSET, _UNIX = 9, 3
+"""The field OS of a gzip header, and its value for Unix (RFC 1952, 2.3.1)."""
+
 
 def pack_document(document: str) -> str:
     """Returns the document (JSON), or its gzip in base64 if it is too large for a Secret."""
     data = document.encode()
     if len(data) <= MAX_OBJECT_BYTES:
         return document
-    # Without a time, so that the same document always gives the same text.
-    return base64.b64encode(gzip.compress(data, mtime=0)).decode()
+    return compress_to_text(data)
+
+
+def compress_to_text(data: bytes) -> str:
+    """Returns gzip in base64. Other bytes for the same data would show as a change of each deployed copy."""
+    # Python's defaults for the level, the time and the operating system differ between its versions.
+    packed = bytearray(gzip.compress(data, compresslevel=9, mtime=0))
+    packed[_SYSTEM_OFFSET] = _UNIX
+    return base64.b64encode(packed).decode()
 
 
 def unpacked(text: str) -> str:

@@ -5,19 +5,15 @@ from __future__ import annotations
 import copy
 import operator
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import pulumi
 from pydantic import BaseModel
 
 from warren.components.shared.pending import Pending
 
-_Plain = TypeVar("_Plain")
-_Nested = TypeVar("_Nested")
-_Model = TypeVar("_Model", bound=BaseModel)
 
-
-def as_input(value: _Plain) -> _Plain | pulumi.Output[str]:
+def as_input[Plain](value: Plain) -> Plain | pulumi.Output[str]:
     """Returns the Output that a setting stands for, or else the setting itself."""
     if not isinstance(value, Pending):
         return value
@@ -38,7 +34,7 @@ def as_input_list(values: Iterable[pulumi.Input[str]]) -> pulumi.Input[Sequence[
     return join_lists(parts)
 
 
-def as_nested_inputs(value: _Plain) -> _Plain:
+def as_nested_inputs[Plain](value: Plain) -> Plain:
     """Returns a value in which each setting that stands for an Output is that Output, at any depth.
 
     A resource waits for these Outputs, but does not depend on their origins (`drop_dependencies`): a Secret
@@ -55,9 +51,9 @@ def as_input_map(values: Mapping[str, pulumi.Input[str]]) -> dict[str, pulumi.In
     return as_nested_inputs(dict(values))
 
 
-def apply_nested(
-    function: Callable[[_Nested], _Plain], value: _Nested
-) -> _Plain | pulumi.Output[_Plain]:
+def apply_nested[Nested, Plain](
+    function: Callable[[Nested], Plain], value: Nested
+) -> Plain | pulumi.Output[Plain]:
     """Calls a function with nested models, dicts and lists that have their Outputs' values in them.
 
     Returns:
@@ -66,7 +62,7 @@ def apply_nested(
     found: list[Pending] = []
     _map_pending(value, lambda pending: found.append(pending) or pending)
 
-    def call(*known: str) -> _Plain:
+    def call(*known: str) -> Plain:
         by_id = dict(zip(map(id, found), known, strict=True))
         return function(_map_pending(value, lambda pending: by_id[id(pending)]))
 
@@ -80,7 +76,7 @@ def _map_pending(value: Any, change: Callable[[Pending], object]) -> Any:
     if isinstance(value, list):
         items = cast("list[object]", value)
         mapped = [_map_pending(item, change) for item in items]
-        return items if all(map(operator.is_, items, mapped)) else mapped
+        return items if all(map(operator.is_, items, mapped, strict=False)) else mapped
     if isinstance(value, dict):
         fields = cast("dict[str, object]", value)
         values = list(fields.values())
@@ -107,7 +103,9 @@ def join_tags(tags: Mapping[str, pulumi.Input[str]]) -> pulumi.Input[str]:
     )
 
 
-def apply_inputs(function: Callable[..., _Plain], *values: Any) -> _Plain | pulumi.Output[_Plain]:
+def apply_inputs[Plain](
+    function: Callable[..., Plain], *values: Any
+) -> Plain | pulumi.Output[Plain]:
     """Calls a function with the values of inputs and settings, or of lists of them.
 
     Returns:
@@ -137,7 +135,7 @@ def derive_list_setting(function: Callable[[list[str]], list[str]], values: list
     return [Pending(values[0], derived, 0)] if isinstance(derived, pulumi.Output) else derived
 
 
-def resolve_model(model: _Model) -> pulumi.Input[_Model]:
+def resolve_model[SomeModel: BaseModel](model: SomeModel) -> pulumi.Input[SomeModel]:
     """Returns a model with the values of its Outputs in place of their stand-ins; not in nested models."""
     fields = vars(model)
     return apply_inputs(

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Generic, TypeVar
-
-_Internals = TypeVar("_Internals")
+from typing import TYPE_CHECKING
 
 
-class HasInternals(Generic[_Internals]):
+class HasInternals[Internals]:
     """A public class. An editor offers only its own members, which the reference lists."""
 
-    _internals: _Internals
+    _internals: Internals
 
     if not TYPE_CHECKING:
 
@@ -21,5 +19,5 @@ class HasInternals(Generic[_Internals]):
             raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
 
 
-def get_internals(owner: HasInternals[_Internals]) -> _Internals:
+def get_internals[Internals](owner: HasInternals[Internals]) -> Internals:
     return owner._internals  # pyright: ignore[reportPrivateUsage]

@@ -12,13 +12,11 @@ import inspect
 import traceback
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from importlib import import_module, metadata
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import grpc
 import pulumi
 from google.protobuf import json_format
-
-_Value = TypeVar("_Value")
 
 TESTED_SDK = "3.272"
 SIGNATURE_KEY = "4dabf18193072939515e22adb298388d"
@@ -45,7 +43,7 @@ class InvokeError(pulumi.RunError):
 def _import_name(module: str, name: str) -> Any:
     try:
         return getattr(import_module(f"pulumi.{module}"), name)
-    except (ImportError, AttributeError):
+    except ImportError, AttributeError:
         raise UnsupportedSdkError(f"{module}.{name}") from None
 
 
@@ -81,7 +79,7 @@ def get_run_values() -> dict[str, Any]:
     return {} if monitor is None else vars(monitor).setdefault("_warren", {})
 
 
-def wait_for(value: Awaitable[_Value]) -> _Value:
+def wait_for[Value](value: Awaitable[Value]) -> Value:
     """Waits as a provider's function does, while the SDK goes on registering resources."""
     return _import_name("runtime.sync_await", "_sync_await")(value)
 

@@ -12,12 +12,11 @@ import json
 import zlib
 from collections.abc import Mapping, Sequence
 from dataclasses import MISSING, dataclass, fields, replace
-from typing import Any, Generic, TypeVar, cast, get_origin
+from typing import Any, cast, get_origin
 
 from warren.components.shared.client_settings import ClientOutputs, Endpoint, Publish, Retry
+from warren.components.shared.document_compression import compress_to_text
 from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, LinkStateProbe
-
-Text = TypeVar("Text")
 
 OUTPUTS_SECRET = "rabbitmq-estate"  # noqa: S105 - the name of a Secret
 """The Secret in each region with a copy of the outputs (see `record`)."""
@@ -32,7 +31,7 @@ class OutputsError(Exception):
 
 
 @dataclass(frozen=True)
-class RegionOutputs(Generic[Text]):
+class RegionOutputs[Text]:
     """A region's outputs.
 
     Attributes:
@@ -82,7 +81,7 @@ class LinkOutputs:
 
 
 @dataclass(frozen=True)
-class NamesOutputs(Generic[Text]):
+class NamesOutputs[Text]:
     """The public DNS zone.
 
     Attributes:
@@ -95,7 +94,7 @@ class NamesOutputs(Generic[Text]):
 
 
 @dataclass(frozen=True)
-class StackOutputs(Generic[Text]):
+class StackOutputs[Text]:
     """All of a stack's outputs.
 
     Attributes:
@@ -186,7 +185,7 @@ def encode_outputs_copy(exported: Mapping[str, Any]) -> str:
     client = exported.get("client") if exported.get("declared_by") else None
     without_passwords = {**exported, "users": {}, "operators": {}, "client": client}
     text = json.dumps(without_passwords, sort_keys=True).encode()
-    return base64.b64encode(gzip.compress(text, mtime=0)).decode()
+    return compress_to_text(text)
 
 
 def decode_outputs_copy(encoded: str) -> StackOutputs[str]:
@@ -197,7 +196,7 @@ def decode_outputs_copy(encoded: str) -> StackOutputs[str]:
     """
     try:
         decoded: object = json.loads(gzip.decompress(base64.b64decode(encoded)))
-    except (ValueError, OSError, EOFError, zlib.error):
+    except ValueError, OSError, EOFError, zlib.error:
         raise OutputsError("the region's copy of the outputs has an unknown format") from None
     if not isinstance(decoded, dict):
         raise OutputsError("the region's copy of the outputs is not a mapping")
@@ -275,7 +274,7 @@ def parse_link_outputs(given: Any, path: str) -> LinkOutputs:
             watch=LinkMonitoring.from_data(cast("Any", link.watch)),
             upstream_queues=tuple(link.upstream_queues),
         )
-    except (KeyError, TypeError, IndexError):
+    except KeyError, TypeError, IndexError:
         raise OutputsError(f"{path}.watch: has an unknown format") from None
 
 
@@ -328,13 +327,11 @@ def _require_mapping(exported: Mapping[str, Any], key: str) -> Mapping[str, Any]
     return cast("dict[str, Any]", value)
 
 
-_Parsed = TypeVar("_Parsed")
-
 _OPTIONAL = {"kubeconfig"}
 """Pulumi omits None in objects."""
 
 
-def _parse_dataclass(kind: type[_Parsed], given: Any, path: str) -> _Parsed:
+def _parse_dataclass[Parsed](kind: type[Parsed], given: Any, path: str) -> Parsed:
     if not isinstance(given, dict):
         raise OutputsError(f"{path}: should be a mapping")
     values = cast("dict[str, Any]", given)

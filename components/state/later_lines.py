@@ -6,7 +6,6 @@ import asyncio
 import itertools
 import sys
 from collections.abc import Callable, Iterable
-from typing import Generic, TypeVar
 
 import pulumi
 
@@ -14,16 +13,13 @@ from warren.components.shared.pending import Pending
 from warren.components.shared.sdk_internals import is_invoking, is_registering_transform
 from warren.components.state.claims import explain_error, get_claims
 
-_Item = TypeVar("_Item")
-_Result = TypeVar("_Result")
-
 _PAUSE_SECONDS = 0.05
 _PAUSES = 600
 
 
-def compute_at_end(
-    compute: Callable[[], pulumi.Input[_Result]], *, is_patient: bool = False
-) -> pulumi.Output[_Result]:
+def compute_at_end[Result](
+    compute: Callable[[], pulumi.Input[Result]], *, is_patient: bool = False
+) -> pulumi.Output[Result]:
     """Returns what a function computes when the program has ended. The Output fails if the program does.
 
     The function is called earlier if the program itself may wait for the result: when the program registers a
@@ -53,14 +49,14 @@ def compute_at_end(
     return pulumi.Output.from_input(await_end()).apply(lambda _: compute())
 
 
-class GrowingList(Generic[_Item]):
+class GrowingList[Item]:
     """Items that components add until a resource takes them, such as the ports of a firewall."""
 
     def __init__(self) -> None:
-        self.items: list[_Item] = []
+        self.items: list[Item] = []
         self._is_taken = False
 
-    def add_items(self, items: Iterable[_Item]) -> list[_Item]:
+    def add_items(self, items: Iterable[Item]) -> list[Item]:
         """Adds those that it lacks, and returns those that come too late."""
         present = set(map(_identify_item, self.items))
         new = [item for item in items if _identify_item(item) not in present]
@@ -69,7 +65,7 @@ class GrowingList(Generic[_Item]):
         self.items += new
         return []
 
-    def take_items(self) -> list[_Item]:
+    def take_items(self) -> list[Item]:
         self._is_taken = True
         return self.items
 

@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Generator, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import yaml
 
@@ -231,11 +231,10 @@ class Roles(Estate):
         return int(self.fence(to)["epoch"])
 
 
-Kind = TypeVar("Kind", bound=Roles)
-
-
 @contextlib.contextmanager
-def running_stack(directory: Path, kind: Callable[[Path], Kind], **dr: Any) -> Generator[Kind]:
+def running_stack[Kind: Roles](
+    directory: Path, kind: Callable[[Path], Kind], **dr: Any
+) -> Generator[Kind]:
     """The regions, with east as primary, until they are taken down with their lab.
 
     Args:

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeVar
 
 from warren.lab import network
 from warren.lab.api import Lab
 
-Found = TypeVar("Found")
 
-
-def call_in_region(lab: Lab, region: str, work: Callable[[], Found]) -> Found:
+def call_in_region[Found](lab: Lab, region: str, work: Callable[[], Found]) -> Found:
     """What `work` gives in the region's network namespace."""
     return network.call_in_namespace(lab.state().place(region).namespace_name, work)

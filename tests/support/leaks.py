@@ -8,6 +8,8 @@ import re
 import zlib
 from urllib.parse import unquote_to_bytes
 
+_URL_SAFE = bytes.maketrans(b"-_", b"+/")
+
 
 def _decodings(data):
     yield unquote_to_bytes(data)
@@ -25,7 +27,7 @@ def _decodings(data):
         yield base64.b32decode(run + b"A" * (-len(run) % 8))
     for run in set(re.findall(rb"[\w+/-]{12,}", data)):
         for part in (run[start:] for start in range(4)):
-            plain = base64.urlsafe_b64decode(part + b"A" * (-len(part) % 4))
+            plain = base64.b64decode(part.translate(_URL_SAFE) + b"A" * (-len(part) % 4))
             yield plain
             with contextlib.suppress(OSError, EOFError, zlib.error):
                 yield gzip.decompress(plain)

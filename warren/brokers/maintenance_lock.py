@@ -174,7 +174,7 @@ def _format_now() -> str:
 def _describe_process() -> str:
     try:
         user = getpass.getuser()
-    except (OSError, KeyError):  # the user has no passwd entry
+    except OSError, KeyError:  # the user has no passwd entry
         user = str(os.getuid())
     return f"{user}@{socket.gethostname()}, process {os.getpid()}"
 

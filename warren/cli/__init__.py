@@ -43,7 +43,7 @@ def _watch_for_interrupt() -> threading.Event:
     return interrupted
 
 
-def _resend_dropped_interrupt(ignored: "sys.UnraisableHookArgs") -> None:
+def _resend_dropped_interrupt(ignored: sys.UnraisableHookArgs) -> None:
     """Sends a Ctrl-C again that Python dropped because it was raised where nobody can catch it.
 
     Each `import` ends in such a place (a weak reference's callback), so that an interruption was lost now

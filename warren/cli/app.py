@@ -57,7 +57,7 @@ app = typer.Typer(
     add_completion=True,
     context_settings={"help_option_names": ["-h", "--help"]},
     pretty_exceptions_enable=False,
-    help="RabbitMQ across clouds and regions.",
+    description="RabbitMQ across clouds and regions.",
     epilog="Exit codes: 0 success or healthy; 1 failed or degraded; 2 invalid settings or arguments; "
     "3 the stack is down; 4 there are changes (with --detailed-exitcode), or a drill failed; "
     "130 interrupted. NO_COLOR=1 disables colours. WARREN_TRACEBACK=1 shows tracebacks.",
@@ -75,7 +75,10 @@ def _options(
     version: Annotated[  # pyright: ignore[reportUnusedParameter]
         bool,
         typer.Option(
-            "--version", callback=_print_version, is_eager=True, help="Show the version and exit."
+            "--version",
+            callback=_print_version,
+            is_eager=True,
+            description="Show the version and exit.",
         ),
     ] = False,
 ) -> None:

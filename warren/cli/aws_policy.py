@@ -18,32 +18,36 @@ _KEY = r"arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+"
 def aws_policy(
     stack: StackName = "dev",
     account: Annotated[
-        str | None, typer.Option(metavar="ID", help="The AWS account, if the stack has several.")
+        str | None,
+        typer.Option(metavar="ID", description="The AWS account, if the stack has several."),
     ] = None,
     state_bucket: Annotated[
-        str | None, typer.Option(metavar="NAME", help="Also allow Pulumi's state in this bucket.")
+        str | None,
+        typer.Option(metavar="NAME", description="Also allow Pulumi's state in this bucket."),
     ] = None,
     state_key: Annotated[
         str | None,
-        typer.Option(metavar="ARN", help="Also allow this KMS key, for the state's secrets."),
+        typer.Option(
+            metavar="ARN", description="Also allow this KMS key, for the state's secrets."
+        ),
     ] = None,
     read_only: Annotated[
         bool,
-        typer.Option("--read-only", help="Allow only previews and the search for drift."),
+        typer.Option("--read-only", description="Allow only previews and the search for drift."),
     ] = False,
     boundary: Annotated[
         bool,
         typer.Option(
             "--boundary",
-            help="Print the policy for `permissions_boundary`, of the stack's own roles.",
+            description="Print the policy for `permissions_boundary`, of the stack's own roles.",
         ),
     ] = False,
     part: Annotated[
         int | None,
-        typer.Option(min=1, help="Print only this part, which fits into a managed policy."),
+        typer.Option(ge=1, description="Print only this part, which fits into a managed policy."),
     ] = None,
     all_parts: Annotated[
-        bool, typer.Option("--all-parts", help="Print a list of all such parts.")
+        bool, typer.Option("--all-parts", description="Print a list of all such parts.")
     ] = False,
     cwd: Cwd = Path(),
 ) -> None:

@@ -39,23 +39,23 @@ def backup(
         Action,
         typer.Argument(
             metavar="[ACTION]",
-            help="create: take a backup now. list: show the backups. verify: check all stored data, "
+            description="create: take a backup now. list: show the backups. verify: check all stored data, "
             "restore into scratch vhosts, and compare.",
         ),
     ] = Action.CREATE,
     region: Annotated[
         str | None,
-        typer.Option(help="By default all that are not lost; with verify, the primary."),
+        typer.Option(description="By default all that are not lost; with verify, the primary."),
     ] = None,
     at: Annotated[
         str | None,
         typer.Option(
-            metavar="TIME", help="With verify: the time to restore to; the latest backup."
+            metavar="TIME", description="With verify: the time to restore to; the latest backup."
         ),
     ] = None,
     scratch_region: Annotated[
         str | None,
-        typer.Option(help="With verify: the region for the scratch vhosts; a standby."),
+        typer.Option(description="With verify: the region for the scratch vhosts; a standby."),
     ] = None,
     stack: StackName = "dev",
     as_json: Json = False,

@@ -28,18 +28,20 @@ from warren.observe.status.client import client_document, warn_of_missing_zone
 
 
 def client(
-    user: Annotated[str, typer.Option("--user", "-u", help="The application's RabbitMQ user.")],
+    user: Annotated[
+        str, typer.Option("--user", "-u", description="The application's RabbitMQ user.")
+    ],
     region: Annotated[
         str | None,
-        typer.Option(help="Always connect to this region; by default to the primary."),
+        typer.Option(description="Always connect to this region; by default to the primary."),
     ] = None,
     vhost: Annotated[
-        str | None, typer.Option(help="Virtual host; by default the user's first.")
+        str | None, typer.Option(description="Virtual host; by default the user's first.")
     ] = None,
     stack: StackName = "dev",
     as_json: Json = False,
     show_secrets: Annotated[
-        bool, typer.Option("--show-secrets", help="Show the password in plain text.")
+        bool, typer.Option("--show-secrets", description="Show the password in plain text.")
     ] = False,
     engine: EngineName = "auto",
     contexts: Contexts = None,

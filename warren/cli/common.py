@@ -21,44 +21,50 @@ StackName = Annotated[
     typer.Option(
         "--stack",
         "-s",
-        help="The stack, with its settings in Pulumi.<stack>.yaml.",
+        description="The stack, with its settings in Pulumi.<stack>.yaml.",
         show_default="dev; without it Pulumi's selected stack, or the only one",
     ),
 ]
 NewStackName = Annotated[
-    str, typer.Option("--stack", "-s", help="The stack, with its settings in Pulumi.<stack>.yaml.")
+    str,
+    typer.Option(
+        "--stack", "-s", description="The stack, with its settings in Pulumi.<stack>.yaml."
+    ),
 ]
-Cwd = Annotated[Path, typer.Option("--cwd", help="The project directory.")]
-Json = Annotated[bool, typer.Option("--json", help="Print the result as JSON.")]
+Cwd = Annotated[Path, typer.Option("--cwd", description="The project directory.")]
+Json = Annotated[bool, typer.Option("--json", description="Print the result as JSON.")]
 EngineName = Annotated[
-    str, typer.Option("--engine", help="auto (pulumi if it is on PATH), pulumi or embedded.")
+    str, typer.Option("--engine", description="auto (pulumi if it is on PATH), pulumi or embedded.")
 ]
 ShowUnchanged = Annotated[
-    bool, typer.Option("--all", help="Also show resources that do not change.")
+    bool, typer.Option("--all", description="Also show resources that do not change.")
 ]
 DetailedExitCode = Annotated[
     bool,
     typer.Option(
-        "--detailed-exitcode", help="Exit with 4 if there are changes, 0 if there are none."
+        "--detailed-exitcode", description="Exit with 4 if there are changes, 0 if there are none."
     ),
 ]
 Rebuilt = Annotated[
     bool,
     typer.Option(
         "--rebuilt",
-        help="A cluster was rebuilt: create the resources again in the one that its context points to.",
+        description="A cluster was rebuilt: create the resources again in the one that its context "
+        "points to.",
     ),
 ]
 Margin = Annotated[float, duration_option(None)]
 """It has an effect only with standby copies, and docs/replay.md describes it."""
 KeepFile = Annotated[
     bool,
-    typer.Option("--keep-file", help="Print the change to the stack file instead of writing it."),
+    typer.Option(
+        "--keep-file", description="Print the change to the stack file instead of writing it."
+    ),
 ]
 DryRun = Annotated[
-    bool, typer.Option("--dry-run", help="Show what would be done, and change nothing.")
+    bool, typer.Option("--dry-run", description="Show what would be done, and change nothing.")
 ]
-Yes = Annotated[bool, typer.Option("--yes", "-y", help="Do not ask for confirmation.")]
+Yes = Annotated[bool, typer.Option("--yes", "-y", description="Do not ask for confirmation.")]
 
 _START = time.monotonic()
 

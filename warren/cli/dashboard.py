@@ -24,12 +24,15 @@ from warren.errors import WarrenError
 def dashboard(
     out: Annotated[
         Path | None,
-        typer.Option("--out", help="Write a JSON file for each dashboard into this directory."),
+        typer.Option(
+            "--out", description="Write a JSON file for each dashboard into this directory."
+        ),
     ] = None,
     report: Annotated[
         Path | None,
         typer.Option(
-            metavar="FILE", help="Write an HTML report with the current metrics of all regions."
+            metavar="FILE",
+            description="Write an HTML report with the current metrics of all regions.",
         ),
     ] = None,
     since: Annotated[

@@ -30,11 +30,11 @@ SCHEMA = "warren.disconnect/1"
 
 
 def disconnect(
-    user: Annotated[str, typer.Option("--user", "-u", help="The RabbitMQ user.")],
+    user: Annotated[str, typer.Option("--user", "-u", description="The RabbitMQ user.")],
     regions: Annotated[
         list[str] | None,
         typer.Option(
-            "--region", help="Only in this region; can be repeated. Default: all regions."
+            "--region", description="Only in this region; can be repeated. Default: all regions."
         ),
     ] = None,
     stack: StackName = "dev",

@@ -47,7 +47,7 @@ MOVED_PAGES = {
 
 def docs(
     page: Annotated[
-        str | None, typer.Argument(help="Name of the page, such as disaster-recovery.")
+        str | None, typer.Argument(description="Name of the page, such as disaster-recovery.")
     ] = None,
 ) -> None:
     """Read the documentation of this version. Without a page, list all.

@@ -32,12 +32,13 @@ def down(
     as_json: Json = False,
     engine: EngineName = "auto",
     yes: Yes = False,
-    lab: Annotated[bool, typer.Option("--lab", help="Also delete the stack's lab.")] = False,
+    lab: Annotated[bool, typer.Option("--lab", description="Also delete the stack's lab.")] = False,
     skip_unreachable: Annotated[
         bool,
         typer.Option(
             "--skip-unreachable",
-            help="Remove resources of clusters that do not answer from the state, without deleting them.",
+            description="Remove resources of clusters that do not answer from the state, without "
+            "deleting them.",
         ),
     ] = False,
     rebuilt: Rebuilt = False,

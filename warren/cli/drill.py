@@ -49,18 +49,20 @@ FAILED = 4
 
 def drill(
     to: Annotated[
-        str | None, typer.Option("--to", help="The standby that becomes primary.")
+        str | None, typer.Option("--to", description="The standby that becomes primary.")
     ] = None,
     lose: Annotated[
         bool,
         typer.Option(
-            "--lose", help="Instead of --to, on the lab: cut the primary off, for dr.automatic."
+            "--lose",
+            description="Instead of --to, on the lab: cut the primary off, for dr.automatic.",
         ),
     ] = False,
     stack: StackName = "dev",
-    stay: Annotated[bool, typer.Option("--stay", help="Do not switch back.")] = False,
+    stay: Annotated[bool, typer.Option("--stay", description="Do not switch back.")] = False,
     rate: Annotated[
-        float, typer.Option(help="Messages that the probe publishes each second.", min=1, max=1000)
+        float,
+        typer.Option(description="Messages that the probe publishes each second.", ge=1, le=1000),
     ] = 100,
     duration: Annotated[
         float, duration_option("How long the probe runs before and after each switchover.")
@@ -71,23 +73,26 @@ def drill(
             "Fail if publishing is interrupted for longer: by default 3s, or with --lose the lease and 10s."
         ),
     ] = None,
-    max_lost: Annotated[int, typer.Option(help="Fail if more messages are lost.", min=0)] = 0,
+    max_lost: Annotated[int, typer.Option(description="Fail if more messages are lost.", ge=0)] = 0,
     report: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="The HTML report; drill.html by default.")
+        Path | None,
+        typer.Option(metavar="FILE", description="The HTML report; drill.html by default."),
     ] = None,
     vhost: Annotated[
-        str | None, typer.Option(help="The probe's virtual host; by default its user's first.")
+        str | None,
+        typer.Option(description="The probe's virtual host; by default its user's first."),
     ] = None,
     exchange: Annotated[
-        str, typer.Option(help="The exchange that the probe publishes to.")
+        str, typer.Option(description="The exchange that the probe publishes to.")
     ] = "drill",
     queue: Annotated[
-        str, typer.Option(help="The queue that the probe consumes. No application may use it.")
+        str,
+        typer.Option(description="The queue that the probe consumes. No application may use it."),
     ] = "drill",
     routing_key: Annotated[
-        str, typer.Option(help="The routing key of the probe's messages.")
+        str, typer.Option(description="The routing key of the probe's messages.")
     ] = "drill",
-    user: Annotated[str, typer.Option(help="The RabbitMQ user of the probe.")] = "drill",
+    user: Annotated[str, typer.Option(description="The RabbitMQ user of the probe.")] = "drill",
     force: Force = False,
     keep_file: KeepFile = False,
     dry_run: DryRun = False,

@@ -39,4 +39,4 @@ def duration_option(
             raise typer.BadParameter(f"'{value}' is not a whole number of seconds.")
         return int(seconds) if whole else seconds
 
-    return typer.Option(parser=parse_option, metavar=METAVAR, help=text, hidden=text is None)
+    return typer.Option(parser=parse_option, metavar=METAVAR, description=text, hidden=text is None)

@@ -23,7 +23,7 @@ from warren.recover.promotion.failback import Failback
 
 def failback(
     to: Annotated[
-        str, typer.Option("--to", help="The region that is back, and becomes primary again.")
+        str, typer.Option("--to", description="The region that is back, and becomes primary again.")
     ],
     stack: StackName = "dev",
     without: Without = None,

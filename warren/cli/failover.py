@@ -49,17 +49,18 @@ SCHEMA = "warren.failover/1"
 
 
 def failover(
-    to: Annotated[str, typer.Option("--to", help="The region that becomes primary.")],
+    to: Annotated[str, typer.Option("--to", description="The region that becomes primary.")],
     lost: Annotated[
-        str, typer.Option("--lost", help="The lost primary. The command does not contact it.")
+        str,
+        typer.Option("--lost", description="The lost primary. The command does not contact it."),
     ],
     stack: StackName = "dev",
     without: Annotated[
         list[str] | None,
         typer.Option(
             "--without",
-            help="Another lost region, such as a witness or a linked cluster; can be repeated. It is not "
-            "contacted, and is added to dr.lost.",
+            description="Another lost region, such as a witness or a linked cluster; can be "
+            "repeated. It is not contacted, and is added to dr.lost.",
         ),
     ] = None,
     margin: Margin = MARGIN_SECONDS,
@@ -67,16 +68,16 @@ def failover(
         bool,
         typer.Option(
             "--order",
-            help="Keep the whole region closed until the old messages are in their queues, so that they come "
-            "before new ones. Queues in dr.ordered keep their order without it.",
+            description="Keep the whole region closed until the old messages are in their queues, "
+            "so that they come before new ones. Queues in dr.ordered keep their order without it.",
         ),
     ] = False,
     force: Annotated[
         bool,
         typer.Option(
             "--force",
-            help="Fail over though the primary still sends heartbeats, or the standby lacks changes of the "
-            "stack.",
+            description="Fail over though the primary still sends heartbeats, or the standby lacks "
+            "changes of the stack.",
         ),
     ] = False,
     keep_file: KeepFile = False,
@@ -84,8 +85,8 @@ def failover(
         bool,
         typer.Option(
             "--file-only",
-            help="Only write the new roles into the stack file, with an epoch above the surviving regions'. "
-            "The next `pulumi up` fails over. For a program of your own, print them.",
+            description="Only write the new roles into the stack file, with an epoch above the "
+            "surviving regions'. The next `pulumi up` fails over. For a program of your own, print them.",
         ),
     ] = False,
     dry_run: DryRun = False,

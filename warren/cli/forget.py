@@ -20,7 +20,9 @@ from warren.cli.up import TIMEOUT_SECONDS
 
 def forget(
     region: RegionOption,
-    broker: Annotated[str, typer.Argument(metavar="BROKER", help="Its pod, such as rabbitmq-2.")],
+    broker: Annotated[
+        str, typer.Argument(metavar="BROKER", description="Its pod, such as rabbitmq-2.")
+    ],
     delete_classic: DeleteClassic = False,
     stack: StackName = "dev",
     timeout: Timeout = TIMEOUT_SECONDS,

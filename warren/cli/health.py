@@ -27,12 +27,12 @@ from warren.errors import WarrenError
 
 
 def health(
-    region: Annotated[str | None, typer.Option(help="The region; by default all.")] = None,
+    region: Annotated[str | None, typer.Option(description="The region; by default all.")] = None,
     support: Annotated[
         Path | None,
         typer.Option(
             metavar="FILE",
-            help="Also write a support bundle (tar.gz): logs and state, without secrets.",
+            description="Also write a support bundle (tar.gz): logs and state, without secrets.",
         ),
     ] = None,
     stack: StackName = "dev",

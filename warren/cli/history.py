@@ -29,7 +29,7 @@ def history(
     stack: StackName = "dev",
     without: Annotated[
         list[str] | None,
-        typer.Option("--without", help="A region to skip; can be repeated."),
+        typer.Option("--without", description="A region to skip; can be repeated."),
     ] = None,
     as_json: Json = False,
     engine: EngineName = "auto",

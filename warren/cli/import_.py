@@ -45,8 +45,8 @@ def import_(
         list[str],
         typer.Argument(
             metavar="FILE...",
-            help="Definitions (rabbitmqctl export_definitions), a rabbitmq.conf, Helm values (also of a "
-            "subchart, Flux, Argo CD or helmfile), or objects of RabbitMQ's Kubernetes operators; "
+            description="Definitions (rabbitmqctl export_definitions), a rabbitmq.conf, Helm values "
+            "(also of a subchart, Flux, Argo CD or helmfile), or objects of RabbitMQ's Kubernetes operators; "
             "or the URL of a management API.",
             show_default=False,
         ),
@@ -60,20 +60,22 @@ def import_(
     user: Annotated[
         str,
         typer.Option(
-            help=f"With a URL: an administrator of that RabbitMQ. {_PASSWORD} has its password, or it is "
-            "asked for."
+            description=f"With a URL: an administrator of that RabbitMQ. {_PASSWORD} has its "
+            "password, or it is asked for."
         ),
     ] = "",
     ca: Annotated[
         Path | None,
-        typer.Option(help="With a URL: file with the CA certificate; the system's by default."),
+        typer.Option(
+            description="With a URL: file with the CA certificate; the system's by default."
+        ),
     ] = None,
     migrate: Annotated[
         str,
         typer.Option(
             metavar="URI",
-            help="With a URL: prepare `warren migrate`. The address at which the new brokers reach that "
-            "RabbitMQ, such as amqps://rabbit.example.com:5671.",
+            description="With a URL: prepare `warren migrate`. The address at which the new brokers "
+            "reach that RabbitMQ, such as amqps://rabbit.example.com:5671.",
         ),
     ] = "",
     stack: NewStackName = "dev",

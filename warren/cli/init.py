@@ -27,7 +27,9 @@ def init(
     cloud: Cloud = "existing",
     components: Annotated[
         bool,
-        typer.Option("--components", help="Write a program of components, which you then edit."),
+        typer.Option(
+            "--components", description="Write a program of components, which you then edit."
+        ),
     ] = False,
     region: RegionContexts = None,
     allow: AllowedSources = None,

@@ -31,35 +31,44 @@ LONGEST_SECONDS = 86_400
 
 
 def load(
-    region: Annotated[str | None, typer.Option(help="The region; by default the primary.")] = None,
+    region: Annotated[
+        str | None, typer.Option(description="The region; by default the primary.")
+    ] = None,
     profile: Annotated[
-        str, typer.Option(help=f"The workload of an example stack: {', '.join(PROFILES)}.")
+        str, typer.Option(description=f"The workload of an example stack: {', '.join(PROFILES)}.")
     ] = "single-region",
     duration: Annotated[
         int, duration_option("How long to publish.", minimum=1, maximum=LONGEST_SECONDS, whole=True)
     ] = 30,
     rate: Annotated[
         int | None,
-        typer.Option(min=0, help="Messages a second, instead of the profile's; 0 for no limit."),
+        typer.Option(
+            ge=0, description="Messages a second, instead of the profile's; 0 for no limit."
+        ),
     ] = None,
     size: Annotated[
         int | None,
-        typer.Option(min=8, max=2**24, help="Bytes of a message, instead of the profile's."),
+        typer.Option(ge=8, le=2**24, description="Bytes of a message, instead of the profile's."),
     ] = None,
-    publishers: Annotated[int, typer.Option(min=1, max=500, help="Publishing connections.")] = 3,
-    consumers: Annotated[int, typer.Option(min=1, max=100, help="Consumers of each queue.")] = 1,
+    publishers: Annotated[
+        int, typer.Option(ge=1, le=500, description="Publishing connections.")
+    ] = 3,
+    consumers: Annotated[
+        int, typer.Option(ge=1, le=100, description="Consumers of each queue.")
+    ] = 1,
     outside: Annotated[
-        bool, typer.Option("--outside", help="Run the client on this machine, not in the region.")
+        bool,
+        typer.Option("--outside", description="Run the client on this machine, not in the region."),
     ] = False,
     client: Annotated[
         Path | None,
         typer.Option(
-            exists=True, dir_okay=False, help="A compiled client, if there is no Go here."
+            exists=True, dir_okay=False, description="A compiled client, if there is no Go here."
         ),
     ] = None,
     report_file: Annotated[
         Path | None,
-        typer.Option("--report", metavar="FILE", help="Write an HTML report with plots."),
+        typer.Option("--report", metavar="FILE", description="Write an HTML report with plots."),
     ] = None,
     stack: StackName = "dev",
     as_json: Json = False,

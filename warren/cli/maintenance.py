@@ -23,18 +23,20 @@ Timeout = Annotated[
     int,
     duration_option("Limit of each wait for a broker, queues or a volume.", minimum=1, whole=True),
 ]
-RegionOption = Annotated[str, typer.Option("--region", help="The region.")]
+RegionOption = Annotated[str, typer.Option("--region", description="The region.")]
 RegionsOption = Annotated[
     list[str] | None,
     typer.Option(
         "--region",
-        help="Only this region; can be repeated. By default all that are not lost; the primary is last.",
+        description="Only this region; can be repeated. By default all that are not lost; the "
+        "primary is last.",
     ),
 ]
 DeleteClassic = Annotated[
     bool,
     typer.Option(
-        "--delete-classic-queues", help="Lose the classic queues of a broker that is removed."
+        "--delete-classic-queues",
+        description="Lose the classic queues of a broker that is removed.",
     ),
 ]
 

@@ -44,9 +44,10 @@ def migrate(
         StepName,
         typer.Argument(
             metavar="[STEP]",
-            help="status: what is still in the old cluster, and what to do next. start: let messages follow "
-            "their consumers. drain: move the other messages. finish: disconnect once the old cluster is "
-            "empty and unused. back: return messages to it. stop: move none either way.",
+            description="status: what is still in the old cluster, and what to do next. start: let "
+            "messages follow their consumers. drain: move the other messages. finish: disconnect "
+            "once the old cluster is empty and unused. back: return messages to it. stop: move none "
+            "either way.",
         ),
     ] = StepName.STATUS,
     quiet_for: Annotated[
@@ -61,7 +62,7 @@ def migrate(
         str | None,
         typer.Option(
             metavar="URL",
-            help="The old cluster's management API, if this machine does not reach the declared one.",
+            description="The old cluster's management API, if this machine does not reach the declared one.",
         ),
     ] = None,
     stack: StackName = "dev",

@@ -15,7 +15,7 @@ RegionContexts = Annotated[
     list[str] | None,
     typer.Option(
         "--region",
-        help="A region and the kubeconfig context of its cluster: NAME=CONTEXT. Can be repeated; the "
+        description="A region and the kubeconfig context of its cluster: NAME=CONTEXT. Can be repeated; the "
         "first region is the primary.",
     ),
 ]
@@ -23,22 +23,29 @@ AllowedSources = Annotated[
     list[str] | None,
     typer.Option(
         "--allow",
-        help="An address range of your applications, such as 203.0.113.0/24; can be repeated. By default "
-        "the private networks of the nodes.",
+        description="An address range of your applications, such as 203.0.113.0/24; can be "
+        "repeated. By default the private networks of the nodes.",
     ),
 ]
 Cloud = Annotated[
-    str, typer.Option(help="aws, azure or gcp to create the clusters; existing if you have them.")
+    str,
+    typer.Option(
+        description="aws, azure or gcp to create the clusters; existing if you have them."
+    ),
 ]
-Domain = Annotated[str, typer.Option(help="Domain of the regions' host names.")]
+Domain = Annotated[str, typer.Option(description="Domain of the regions' host names.")]
 Kubeconfig = Annotated[
-    Path | None, typer.Option(help="The kubeconfig; $KUBECONFIG or ~/.kube/config by default.")
+    Path | None,
+    typer.Option(description="The kubeconfig; $KUBECONFIG or ~/.kube/config by default."),
 ]
 Image = Annotated[
-    str, typer.Option(help="Image of the brokers; RabbitMQ's official one by default.")
+    str, typer.Option(description="Image of the brokers; RabbitMQ's official one by default.")
 ]
 ServiceType = Annotated[
-    str, typer.Option(help="LoadBalancer or NodePort; by default NodePort without load balancers.")
+    str,
+    typer.Option(
+        description="LoadBalancer or NodePort; by default NodePort without load balancers."
+    ),
 ]
 
 DOMAIN = "rabbit.example.com"

@@ -21,7 +21,7 @@ def outputs(
     stack: StackName = "dev",
     as_json: Json = False,
     show_secrets: Annotated[
-        bool, typer.Option("--show-secrets", help="Show passwords in plain text.")
+        bool, typer.Option("--show-secrets", description="Show passwords in plain text.")
     ] = False,
     engine: EngineName = "auto",
     cwd: Cwd = Path(),

@@ -66,19 +66,19 @@ def plan(
     unchanged: ShowUnchanged = False,
     against: Annotated[
         str | None,
-        typer.Option(help="Compare with this Git reference, resource by resource."),
+        typer.Option(description="Compare with this Git reference, resource by resource."),
     ] = None,
     as_markdown: Annotated[
         bool,
         typer.Option(
-            "--markdown", help="With --against: print Markdown for a pull request comment."
+            "--markdown", description="With --against: print Markdown for a pull request comment."
         ),
     ] = False,
     policies: Annotated[
         bool,
         typer.Option(
             "--policies",
-            help="Also check the plan against the policies and the providers' schemas.",
+            description="Also check the plan against the policies and the providers' schemas.",
         ),
     ] = False,
     detailed: DetailedExitCode = False,

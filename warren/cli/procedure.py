@@ -4,16 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from warren.cli.common import confirm_by_name
 from warren.project.procedure import do_nothing
 
-Result = TypeVar("Result")
-
 
 @dataclass(frozen=True)
-class Proposal(Generic[Result]):
+class Proposal[Result]:
     """A planned procedure, as it is put to the user.
 
     Attributes:
@@ -32,7 +29,7 @@ class Proposal(Generic[Result]):
     guard: Callable[[], object] = do_nothing
 
 
-def confirm_and_run(
+def confirm_and_run[Result](
     proposal: Proposal[Result], show: Callable[[str], None] | None, *, dry_run: bool, yes: bool
 ) -> Result | None:
     """Shows the plan, unless `show` is None; then confirms and runs it. A dry run returns None."""

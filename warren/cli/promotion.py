@@ -14,7 +14,7 @@ from warren.cli.procedure import Proposal, confirm_and_run
 from warren.cli.roles_file import RolesPlace, StackFileChange, write_roles
 from warren.clients.stack.region import retry_while_silent
 from warren.errors import WarrenError
-from warren.recover.promotion.procedure import Promotion, Result
+from warren.recover.promotion.procedure import Promotion, PromotionResult
 from warren.recover.promotion.switchover import Switchover
 from warren.recover.promotion.text import format_switchover_plan, format_switchover_result
 
@@ -22,14 +22,14 @@ Without = Annotated[
     list[str] | None,
     typer.Option(
         "--without",
-        help="A lost region, not to be contacted; can be repeated. Those in dr.lost never are.",
+        description="A lost region, not to be contacted; can be repeated. Those in dr.lost never are.",
     ),
 ]
 Force = Annotated[
     bool,
     typer.Option(
         "--force",
-        help="Continue although something blocks it, or consumers would get messages again.",
+        description="Continue although something blocks it, or consumers would get messages again.",
     ),
 ]
 
@@ -116,7 +116,7 @@ def report_done_and_write_roles(
         print_result(changed.text)
 
 
-def run_promotion(
+def run_promotion[Result: PromotionResult](
     options: PromotionOptions,
     procedure: Promotion[Result],
     proposal: Proposal[Result],

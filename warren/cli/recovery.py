@@ -23,13 +23,15 @@ BreakGlass = Annotated[
     typer.Option(
         "--break-glass",
         metavar="CONTEXT",
-        help="Read the stack from the region of this Kubernetes context, without the project or its state.",
+        description="Read the stack from the region of this Kubernetes context, without the project "
+        "or its state.",
     ),
 ]
 Kubeconfig = Annotated[
     str | None,
     typer.Option(
-        "--kubeconfig", help="The kubeconfig for --context and --break-glass; by default yours."
+        "--kubeconfig",
+        description="The kubeconfig for --context and --break-glass; by default yours.",
     ),
 ]
 Contexts = Annotated[
@@ -37,14 +39,14 @@ Contexts = Annotated[
     typer.Option(
         "--context",
         metavar="REGION=CONTEXT",
-        help="A region's Kubernetes context; can be repeated. With it, no project or state is needed.",
+        description="A region's Kubernetes context; can be repeated. With it, no project or state is needed.",
     ),
 ]
 Namespace = Annotated[
     str | None,
     typer.Option(
         "--namespace",
-        help="The brokers' namespace, if there are several or your rights are for that one alone.",
+        description="The brokers' namespace, if there are several or your rights are for that one alone.",
     ),
 ]
 

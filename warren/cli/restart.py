@@ -16,11 +16,13 @@ from warren.project.suggestions import suggest_command
 
 def restart(
     regions: RegionsOption = None,
-    broker: Annotated[str | None, typer.Option(help="Only this one, such as rabbitmq-1.")] = None,
+    broker: Annotated[
+        str | None, typer.Option(description="Only this one, such as rabbitmq-1.")
+    ] = None,
     force: Annotated[
         bool,
         typer.Option(
-            "--force", help="Ignore alarms and other brokers; queues may lose their quorum."
+            "--force", description="Ignore alarms and other brokers; queues may lose their quorum."
         ),
     ] = False,
     stack: StackName = "dev",

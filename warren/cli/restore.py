@@ -35,49 +35,57 @@ def restore(
         str,
         typer.Option(
             metavar="TIME",
-            help="The time to restore to, such as 2026-12-21T03:00Z; or latest, the last backup.",
+            description="The time to restore to, such as 2026-12-21T03:00Z; or latest, the last backup.",
         ),
     ],
     queue: Annotated[
         list[str] | None,
-        typer.Option(help="Only this queue's messages, and no definitions. Can be repeated."),
+        typer.Option(
+            description="Only this queue's messages, and no definitions. Can be repeated."
+        ),
     ] = None,
     vhost: Annotated[
-        str | None, typer.Option(help="Only the messages of this vhost, and no definitions.")
+        str | None, typer.Option(description="Only the messages of this vhost, and no definitions.")
     ] = None,
     into: Annotated[
         str | None,
-        typer.Option(metavar="QUEUE", help="Restore beside the original, into this queue."),
+        typer.Option(metavar="QUEUE", description="Restore beside the original, into this queue."),
     ] = None,
     of: Annotated[
-        str | None, typer.Option(help="The region that had the messages; the primary by default.")
+        str | None,
+        typer.Option(description="The region that had the messages; the primary by default."),
     ] = None,
     in_: Annotated[
-        str | None, typer.Option("--region", help="The region to restore in; the same by default.")
+        str | None,
+        typer.Option("--region", description="The region to restore in; the same by default."),
     ] = None,
     from_: Annotated[
         str | None,
-        typer.Option("--from", help="With several standbys: the one whose backups are read."),
+        typer.Option(
+            "--from", description="With several standbys: the one whose backups are read."
+        ),
     ] = None,
     repository: Annotated[
         str | None,
         typer.Option(
             metavar="PROJECT-STACK",
-            help="Read the backups of another stack with the same storage, such as shop-prod. Its links "
-            "are not restored.",
+            description="Read the backups of another stack with the same storage, such as "
+            "shop-prod. Its links are not restored.",
         ),
     ] = None,
     replace: Annotated[
         bool,
         typer.Option(
-            "--replace", help="Purge the queues first, and overwrite definitions that have changed."
+            "--replace",
+            description="Purge the queues first, and overwrite definitions that have changed.",
         ),
     ] = False,
     partial: Annotated[
-        bool, typer.Option("--partial", help="Restore although the backups lack some messages.")
+        bool,
+        typer.Option("--partial", description="Restore although the backups lack some messages."),
     ] = False,
-    definitions: Annotated[bool, typer.Option(help="Restore definitions.")] = True,
-    messages: Annotated[bool, typer.Option(help="Restore messages.")] = True,
+    definitions: Annotated[bool, typer.Option(description="Restore definitions.")] = True,
+    messages: Annotated[bool, typer.Option(description="Restore messages.")] = True,
     margin: Margin = 1.5,
     stack: StackName = "dev",
     dry_run: DryRun = False,

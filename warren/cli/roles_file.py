@@ -93,7 +93,7 @@ def write_roles(
     except WarrenError as error:
         print_progress(str(error))
         return _manual_change(str(error))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return _manual_change(f"Cannot read {file}. Write the roles into it by hand.")
     if after == text:
         return NO_CHANGE

@@ -20,12 +20,12 @@ class Secret(StrEnum):
 
 
 def rotate(
-    what: Annotated[Secret, typer.Argument(help="What to replace.")],
+    what: Annotated[Secret, typer.Argument(description="What to replace.")],
     regions: RegionsOption = None,
     user: Annotated[
         list[str] | None,
         typer.Option(
-            help="Whose password; can be repeated. By default all generated ones but admin's."
+            description="Whose password; can be repeated. By default all generated ones but admin's."
         ),
     ] = None,
     stack: StackName = "dev",

@@ -21,13 +21,13 @@ from warren.cli.up import TIMEOUT_SECONDS
 def scale(
     region: RegionOption,
     count: Annotated[
-        int | None, typer.Argument(metavar="[N]", help="Brokers: 3, 5, 7 or 9.")
+        int | None, typer.Argument(metavar="[N]", description="Brokers: 3, 5, 7 or 9.")
     ] = None,
     storage: Annotated[
-        str | None, typer.Option(metavar="SIZE", help="Grow each volume, as to 100Gi.")
+        str | None, typer.Option(metavar="SIZE", description="Grow each volume, as to 100Gi.")
     ] = None,
     delete_volumes: Annotated[
-        bool, typer.Option("--delete-volumes", help="Delete the volumes of removed brokers.")
+        bool, typer.Option("--delete-volumes", description="Delete the volumes of removed brokers.")
     ] = False,
     delete_classic: DeleteClassic = False,
     stack: StackName = "dev",

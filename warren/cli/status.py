@@ -57,7 +57,8 @@ def status(
     watching: Annotated[
         bool,
         typer.Option(
-            "--watch", help="Refresh until Ctrl-C. On a pipe, print the status when it changes."
+            "--watch",
+            description="Refresh until Ctrl-C. On a pipe, print the status when it changes.",
         ),
     ] = False,
     every: Annotated[
@@ -67,8 +68,8 @@ def status(
         bool,
         typer.Option(
             "--wait",
-            help="After a deployment: wait up to three minutes for brokers and links. Exit with 0 if only "
-            "problems are left that waiting does not solve, such as a lost region.",
+            description="After a deployment: wait up to three minutes for brokers and links. Exit "
+            "with 0 if only problems are left that waiting does not solve, such as a lost region.",
         ),
     ] = False,
     engine: EngineName = "auto",

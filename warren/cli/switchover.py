@@ -22,7 +22,7 @@ from warren.recover.promotion.switchover import Switchover
 
 
 def switchover(
-    to: Annotated[str, typer.Option("--to", help="The region that becomes primary.")],
+    to: Annotated[str, typer.Option("--to", description="The region that becomes primary.")],
     stack: StackName = "dev",
     without: Without = None,
     margin: Margin = 0.1,

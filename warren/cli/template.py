@@ -16,7 +16,9 @@ def template(
     cloud: Cloud = "existing",
     to: Annotated[
         Path | None,
-        typer.Option(help="An empty directory for the template; a temporary one by default."),
+        typer.Option(
+            description="An empty directory for the template; a temporary one by default."
+        ),
     ] = None,
 ) -> None:
     """Write a template for `pulumi new`, and print its directory.

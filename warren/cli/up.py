@@ -34,15 +34,15 @@ def up(
     as_json: Json = False,
     engine: EngineName = "auto",
     wait: Annotated[
-        bool, typer.Option(help="Wait until all brokers and links are healthy.")
+        bool, typer.Option(description="Wait until all brokers and links are healthy.")
     ] = True,
     rebuilt: Rebuilt = False,
     delete_messages_of: Annotated[
         list[str] | None,
         typer.Option(
             metavar="REGION",
-            help="Delete a region or its namespace, or scale its brokers down, even if its queues lose "
-            "messages.",
+            description="Delete a region or its namespace, or scale its brokers down, even if its "
+            "queues lose messages.",
         ),
     ] = None,
     cwd: Cwd = Path(),

@@ -13,18 +13,19 @@ from warren.cli.up import TIMEOUT_SECONDS
 
 
 def upgrade(
-    image: Annotated[str, typer.Option(help="The new RabbitMQ image.")],
+    image: Annotated[str, typer.Option(description="The new RabbitMQ image.")],
     regions: RegionsOption = None,
     series: Annotated[
-        str | None, typer.Option(help="Its release series, if the tag does not say it.")
+        str | None, typer.Option(description="Its release series, if the tag does not say it.")
     ] = None,
     feature_flags: Annotated[
-        bool, typer.Option(help="Enable all stable feature flags at the end.")
+        bool, typer.Option(description="Enable all stable feature flags at the end.")
     ] = True,
     force: Annotated[
         bool,
         typer.Option(
-            "--force", help="Allow the primary before a standby, or an earlier patch release."
+            "--force",
+            description="Allow the primary before a standby, or an earlier patch release.",
         ),
     ] = False,
     stack: StackName = "dev",

@@ -20,12 +20,12 @@ SCHEMA = "warren.workflows/1"
 
 
 def workflows(
-    write: Annotated[bool, typer.Option("--write", help="Write the changes.")] = False,
+    write: Annotated[bool, typer.Option("--write", description="Write the changes.")] = False,
     force: Annotated[
         bool,
         typer.Option(
             "--force",
-            help="With --write: also replace workflows that you have edited. Each stays as NAME.orig.",
+            description="With --write: also replace workflows that you have edited. Each stays as NAME.orig.",
         ),
     ] = False,
     as_json: Json = False,

@@ -100,5 +100,5 @@ def fetch_page(
             connection.request("GET", path)
             answer = connection.getresponse()
             return answer.status, answer.read(MAX_BYTES)
-    except (ApiError, UnansweredError, OSError, http.client.HTTPException):
+    except ApiError, UnansweredError, OSError, http.client.HTTPException:
         return 0, b""

@@ -23,6 +23,7 @@ from urllib.request import getproxies, proxy_bypass
 
 import yaml
 
+from warren.clients.tls import create_tls_context
 from warren.components.shared.kubeconfig import is_kubeconfig_content
 from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command, suggest_kubectl
@@ -254,9 +255,7 @@ def _read_data_or_file(given: Mapping[str, Any], key: str, base: Path) -> bytes 
 def _build_tls_context(
     authority: bytes | None, shown: tuple[bytes | None, bytes | None], *, verified: bool
 ) -> ssl.SSLContext:
-    context = ssl.create_default_context(cadata=authority.decode() if authority else None)
-    # Python 3.13 refuses CAs without key identifiers, which kubectl takes and some clouds have.
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    context = create_tls_context(authority.decode() if authority else None)
     if not verified:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE

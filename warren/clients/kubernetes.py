@@ -175,7 +175,7 @@ class Cluster:
                 retries=False,
                 preload_content=False,
             )
-        except (HTTPError, OSError):
+        except HTTPError, OSError:
             return []
         read_certificate = getattr(getattr(answer.connection, "sock", None), "getpeercert", dict)
         certificate: dict[str, Any] = read_certificate() or {}

@@ -44,7 +44,7 @@ def list_workload_pods(
     selector = ",".join(f"{key}={value}" for key, value in labels.items())
     try:
         return list_pods(cluster, ref.namespace, selector)
-    except (OSError, ApiError):
+    except OSError, ApiError:
         return []
 
 
@@ -115,5 +115,5 @@ def _read_log_tail(cluster: Cluster, pod: dict[str, Any], lines: int) -> str:
     namespace, name = pod["metadata"]["namespace"], pod["metadata"]["name"]
     try:
         return read_log(cluster, namespace, name, tailLines=lines).strip()
-    except (OSError, ApiError):
+    except OSError, ApiError:
         return ""

@@ -82,7 +82,7 @@ class Prometheus:
             raise PrometheusError(f"its Prometheus {explain_status(answer.status)}")
         try:
             return list(json.loads(body)["data"]["result"])
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             raise PrometheusError("its Prometheus sent an invalid answer") from None
 
 

@@ -9,7 +9,6 @@ import base64
 import copy
 import http.client
 import json
-import ssl
 from collections.abc import Generator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
@@ -20,6 +19,7 @@ from warren.clients.erlang_terms import MEDIA_TYPE, decode_terms
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError, explain_error, explain_status
 from warren.clients.streams import connect_https
+from warren.clients.tls import create_tls_context
 from warren.errors import WarrenError
 
 PORT = 15671
@@ -216,7 +216,7 @@ def open_management_url(url: str, login: Login) -> Generator[Management]:
     if parts.scheme == "http":
         connection = http.client.HTTPConnection(host, port or 80, timeout=_EXTERNAL_SECONDS)
     else:
-        context = ssl.create_default_context(cadata=login.ca or None)
+        context = create_tls_context(login.ca or None)
         connection = http.client.HTTPSConnection(
             host, port or 443, timeout=_EXTERNAL_SECONDS, context=context
         )

@@ -12,7 +12,6 @@ import http.client
 import json
 import select
 import socket
-import ssl
 import threading
 import time
 from collections.abc import Callable, Generator, Sequence
@@ -20,6 +19,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
+
+from warren.clients.tls import create_tls_context
 
 if TYPE_CHECKING:
     import websocket
@@ -165,7 +166,7 @@ def connect_https(
 ) -> Generator[http.client.HTTPConnection]:
     """Connects to a port of a pod by TLS, and verifies its certificate. Raises the errors of
     `forward_port`."""
-    context = ssl.create_default_context(cadata=ca)
+    context = create_tls_context(ca)
     with forward_port(cluster, namespace, pod, port, seconds) as raw:
         connection = http.client.HTTPConnection(server_name, port, timeout=seconds)
         connection.sock = context.wrap_socket(raw, server_hostname=server_name)

@@ -24,7 +24,7 @@ def list_removed_regions(outputs: StackOutputs[str], project: Project) -> list[s
     if isinstance(regions, str):
         try:  # Pulumi accepts structures as JSON strings
             regions = json.loads(regions)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return []
     if not isinstance(regions, dict):
         return []

@@ -183,7 +183,7 @@ def _read_private(file: Path) -> str:
 def _has_same_content(file: Path, other: Path) -> bool:
     try:
         return _read_private(file) == _read_private(other)
-    except (OSError, ValueError, WarrenError):
+    except OSError, ValueError, WarrenError:
         return False  # to be written anew
 
 

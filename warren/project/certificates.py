@@ -60,5 +60,5 @@ def _parse_certificate(pem: str) -> CertificateFacts | None:
                 for item in parsed.extensions
             ),
         )
-    except (ValueError, UnsupportedAlgorithm, x509.InvalidVersion, x509.DuplicateExtension):
+    except ValueError, UnsupportedAlgorithm, x509.InvalidVersion, x509.DuplicateExtension:
         return None

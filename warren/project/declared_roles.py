@@ -58,7 +58,7 @@ def _read_dr_section(project: Project) -> dict[str, Any]:
     if isinstance(dr, str):
         try:  # Pulumi accepts structures as JSON strings
             dr = json.loads(dr)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return {}
     return cast("dict[str, Any]", dr) if isinstance(dr, dict) else {}
 

@@ -45,7 +45,7 @@ def lock_stack(directory: Path, command: str) -> Generator[None]:
 def _describe_holder(file: Path) -> str:
     try:
         holder = json.loads(file.read_text())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return "unknown"
     return (
         f"'{holder['command']}', process {holder['pid']} on {holder['host']}, "

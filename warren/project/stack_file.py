@@ -103,7 +103,7 @@ def _has_only_new_roles(
             "lost": sorted(_read_strings(lost or "[]")),
         }
         written["lost"] = sorted(written.get("lost", ()))
-    except (yaml.YAMLError, LookupError, TypeError):
+    except yaml.YAMLError, LookupError, TypeError:
         return False
     return actual == wanted
 

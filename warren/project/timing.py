@@ -88,6 +88,6 @@ def _parse_start_time(text: str | None, default: float) -> float:
 def _read_installer_note(prefix: Path) -> dict[str, Any]:
     try:
         found = json.loads((prefix / ".made").read_text("utf-8"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     return found if isinstance(found, dict) else {}

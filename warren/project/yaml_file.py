@@ -112,7 +112,7 @@ def read_mapping(file: Path) -> dict[str, Any]:
             "Fix it, and run the command again.",
             2,
         ) from None
-    except (yaml.YAMLError, RecursionError):
+    except yaml.YAMLError, RecursionError:
         raise _invalid_file_error(file, "invalid YAML: it contains an invalid character") from None
     if not isinstance(content, dict):
         raise _invalid_file_error(file, "it is not a mapping")
@@ -147,7 +147,7 @@ class _ValueBuilder:
             for event in cast("Iterator[Any]", yaml.parse(text, Loader=parser)):
                 line = event.start_mark.line + 1
                 self._handle_event(event, line)
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             # An escape beyond all characters, as "\\U0011ffff".
             raise self._make_error(f"{self._current_path()}: {_NO_CHARACTER}", line) from None
         return self._result

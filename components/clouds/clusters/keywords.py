@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 import pulumi
 
@@ -22,21 +22,19 @@ from warren.components.shared.context import Context, shorten_name
 from warren.components.state.identity import wants_safeguard
 from warren.components.state.origin import find_cloud_origin
 
-_Model = TypeVar("_Model", bound=Model)
-
 _NAME = r"[a-z]([-a-z0-9]{0,38}[a-z0-9])?"
 _MAX_LABEL_LENGTH = 63
 
 
-def parse_cluster_arguments(
+def parse_cluster_arguments[SomeModel: Model](
     component: str,
     name: str,
-    model: type[_Model],
+    model: type[SomeModel],
     arguments: Mapping[str, Any],
     lookups: Mapping[str, Lookup | None],
     ask: Ask,
     lists: Collection[str] = (),
-) -> _Model:
+) -> SomeModel:
     """Validates a cluster's name and arguments. None stands for an argument that is left out.
 
     Args:
@@ -63,7 +61,9 @@ def parse_cluster_arguments(
     return parse_arguments(component, name, values, validate_by_model(model))
 
 
-def inherit_protection(settings: _Model, opts: pulumi.ResourceOptions | None) -> _Model:
+def inherit_protection[SomeModel: Model](
+    settings: SomeModel, opts: pulumi.ResourceOptions | None
+) -> SomeModel:
     """Returns the settings, in which `protect=False` of the options is the default of the argument."""
     if wants_safeguard(opts) or "protect" in settings.model_fields_set:
         return settings

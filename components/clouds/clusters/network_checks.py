@@ -6,8 +6,8 @@ None, and nothing is checked.
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from ipaddress import IPv4Network, ip_network
 
 import pulumi
 
@@ -62,8 +62,8 @@ def validate_subnet_ranges(
     A cluster outside an estate has "" as `cidr`, and no other ranges to overlap.
     """
     for text in filter(None, ranges if cidr else ()):
-        network = ipaddress.ip_network(text)
-        if network.version == 4 and not network.subnet_of(ipaddress.IPv4Network(cidr)):
+        network = ip_network(text)
+        if isinstance(network, IPv4Network) and not network.subnet_of(IPv4Network(cidr)):
             yield "cidr", f"{cidr} does not contain {text} of {subnet}; write a range that does"
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import TypeVar
 
 import pulumi
 
@@ -15,8 +14,6 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.naming import NamingBase, record_type_of_host
 from warren.components.settings.models.naming import record_type_of_region as known_type
 from warren.components.settings.models.region import RegionBase
-
-_Naming = TypeVar("_Naming", bound=NamingBase)
 
 
 @dataclass(frozen=True)
@@ -50,9 +47,9 @@ def order_regions(naming: NamingBase, dr: Dr) -> tuple[str, ...]:
     return tuple(sorted(roles) if checks_role else roles)
 
 
-def hold_disabled_checks(
-    naming: _Naming, args: NamingArgs, *, is_deployed_unchecked: bool
-) -> tuple[_Naming, NamingArgs]:
+def hold_disabled_checks[Naming: NamingBase](
+    naming: Naming, args: NamingArgs, *, is_deployed_unchecked: bool
+) -> tuple[Naming, NamingArgs]:
     """Returns the settings with which a failover moves a global name that no health check moves yet.
 
     The program may turn the checks on, such as by making the load balancers public. A failover holds that.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 import pulumi
 from pydantic import ValidationError
@@ -27,10 +27,7 @@ from warren.components.settings.validation.model import (
 from warren.components.settings.validation.suggestions import suggest_similar
 from warren.components.shared.pending import Unresolved, is_placeholder
 
-_Parsed = TypeVar("_Parsed")
-_Model = TypeVar("_Model", bound=Model)
-
-Validate = Callable[[Mapping[str, Any]], tuple[_Parsed, Iterable[Finding]]]
+type Validate[Parsed] = Callable[[Mapping[str, Any]], tuple[Parsed, Iterable[Finding]]]
 """Returns what it makes of the values, and what is wrong with them, by the arguments' paths."""
 
 
@@ -93,10 +90,10 @@ def find_unknown_arguments(given: Iterable[str], known: Iterable[str]) -> Iterat
             yield key, f"unknown argument{suggest_similar(key, names) or ';'} see docs/reference.md"
 
 
-def validate_by_model(model: type[_Model]) -> Validate[_Model]:
+def validate_by_model[SomeModel: Model](model: type[SomeModel]) -> Validate[SomeModel]:
     """Returns the validation of arguments that are the keys of one model."""
 
-    def validate(values: Mapping[str, Any]) -> tuple[_Model, Iterable[Finding]]:
+    def validate(values: Mapping[str, Any]) -> tuple[SomeModel, Iterable[Finding]]:
         try:
             return model.model_validate(values), ()
         except ValidationError as error:
@@ -105,9 +102,9 @@ def validate_by_model(model: type[_Model]) -> Validate[_Model]:
     return validate
 
 
-def parse_arguments(
-    component: str, name: str, values: Mapping[str, Any], validate: Validate[_Parsed]
-) -> _Parsed:
+def parse_arguments[Parsed](
+    component: str, name: str, values: Mapping[str, Any], validate: Validate[Parsed]
+) -> Parsed:
     """Validates arguments that may contain Outputs, and returns what `validate` makes of them.
 
     Each Output is validated when its value is known, before a resource gets that value.
@@ -119,17 +116,17 @@ def parse_arguments(
     return _Arguments(component, name, validate).parse(values)
 
 
-class _Arguments(Generic[_Parsed]):
+class _Arguments[Parsed]:
     """The arguments of one component, with the values of their Outputs as far as they are known."""
 
-    def __init__(self, component: str, name: str, validate: Validate[_Parsed]) -> None:
+    def __init__(self, component: str, name: str, validate: Validate[Parsed]) -> None:
         self._refuse = partial(refuse_arguments, component, name)
         self._validate = validate
         self._outputs: list[Unresolved] = []
         self._known: dict[Unresolved, Any] = {}
         self._values: Mapping[str, Any] | None = None
 
-    def parse(self, values: Mapping[str, Any]) -> _Parsed:
+    def parse(self, values: Mapping[str, Any]) -> Parsed:
         marked = _map_leaves(values, self._mark_output)
         parsed = self._validate_known(marked)
         self._values = marked
@@ -161,7 +158,7 @@ class _Arguments(Generic[_Parsed]):
         self._validate_known(self._values)
         return unresolved.normalize(self._known[unresolved]) if unresolved.normalize else value
 
-    def _validate_known(self, marked: Mapping[str, Any]) -> _Parsed:
+    def _validate_known(self, marked: Mapping[str, Any]) -> Parsed:
         values = _map_leaves(
             marked,
             lambda _, leaf: self._known.get(leaf, leaf) if isinstance(leaf, Unresolved) else leaf,

@@ -82,7 +82,7 @@ def find_pattern_error(pattern: str, *, has_variables: bool = False) -> str | No
         )
     except (re.error, regex.error) as error:
         return f"{shown} is not a valid regular expression: {error}"
-    except (OverflowError, RecursionError):
+    except OverflowError, RecursionError:
         return f"{shown} is too large a regular expression; write a simpler one"
     return None
 

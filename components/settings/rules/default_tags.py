@@ -40,6 +40,6 @@ def _list_tag_names(text: str | None, inner: str | None) -> set[str]:
     try:
         tags: Any = json.loads(text or "{}")
         tags = tags[inner] if inner else tags
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return set()
     return set(cast("dict[str, Any]", tags)) if isinstance(tags, dict) else set()

@@ -7,7 +7,6 @@ beforehand, and the brokers' plugin lets only the open region's part work.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TypeVar
 
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.links.base import PRIMARY, LinkBase, enumerate_links
@@ -16,8 +15,6 @@ from warren.components.settings.models.topology.parameters import VhostShovel, V
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding
 from warren.components.shared.argument_names import name_key
-
-_Parameter = TypeVar("_Parameter", VhostShovel, VhostUpstream)
 
 
 def can_follow_primary(settings: Settings) -> bool:
@@ -92,7 +89,9 @@ def resolve_primary(settings: Settings) -> Settings:
     return settings.model_copy(update={"links": links, "topology": topology})
 
 
-def _resolve_parameter(settings: Settings, vhost: str, item: _Parameter) -> _Parameter:
+def _resolve_parameter[Parameter: (VhostShovel, VhostUpstream)](
+    settings: Settings, vhost: str, item: Parameter
+) -> Parameter:
     is_asked = item.regions == [PRIMARY] and PRIMARY not in settings.regions
     if not can_follow_primary(settings):
         regions = None if item.has_external_source else [settings.dr.primary]

@@ -71,8 +71,12 @@ def list_uncovered_ranges(ranges: Iterable[str], allowed: Iterable[str]) -> list
     ranges = [item for item in ranges if not is_placeholder(item)]
     networks = _parse_ranges(allowed)
     joined = [
-        *ipaddress.collapse_addresses(item for item in networks if item.version == 4),
-        *ipaddress.collapse_addresses(item for item in networks if item.version == 6),
+        *ipaddress.collapse_addresses(
+            item for item in networks if isinstance(item, ipaddress.IPv4Network)
+        ),
+        *ipaddress.collapse_addresses(
+            item for item in networks if isinstance(item, ipaddress.IPv6Network)
+        ),
     ]
 
     def is_covered(inner: ipaddress.IPv4Network | ipaddress.IPv6Network) -> bool:

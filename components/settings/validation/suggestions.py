@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import difflib
-import types
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Annotated, Any, Union, get_args, get_origin
 
@@ -81,7 +80,7 @@ def _unwrap_annotation(annotation: Any) -> Iterator[Any]:
             yield from (model for models in members for model in models.values())
         else:
             yield from _unwrap_annotation(kind)
-    elif origin in (Union, types.UnionType):
+    elif origin is Union:
         for item in get_args(annotation):
             yield from _unwrap_annotation(item)
     else:

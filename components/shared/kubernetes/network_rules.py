@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Mapping, Sequence
-from typing import TypeVar
 
 import pulumi
 from pulumi_kubernetes import meta, networking
@@ -35,8 +34,6 @@ Peers = Peer | pulumi.Output[list[Peer]]
 Port = networking.v1.NetworkPolicyPortArgs
 Ingress = networking.v1.NetworkPolicyIngressRuleArgs
 Egress = networking.v1.NetworkPolicyEgressRuleArgs
-
-_Item = TypeVar("_Item", Peer, Port)
 
 
 def select_pods(labels: Mapping[str, str], *, namespace: str | None = None) -> Peer:
@@ -111,7 +108,7 @@ def _join_peers(peers: Sequence[Peers]) -> pulumi.Input[Sequence[Peer]]:
     return join_lists(parts).apply(_require_non_empty)
 
 
-def _require_non_empty(items: list[_Item]) -> list[_Item]:
+def _require_non_empty[Item: (Peer, Port)](items: list[Item]) -> list[Item]:
     """Refuses an empty list, which Kubernetes would read as all peers or all ports."""
     if not items:
         raise ValueError("a network rule without peers or ports would allow all of them")

@@ -15,7 +15,8 @@ class Authority:
         self._name = name
         self._key = ec.generate_private_key(ec.SECP256R1())
         constraints = x509.BasicConstraints(ca=True, path_length=None)
-        self.pem = self._sign(name, self._key, constraints)
+        usage = x509.KeyUsage(*[False] * 5, True, True, False, False)  # signs certificates and CRLs
+        self.pem = self._sign(name, self._key, constraints, usage)
 
     def write_certificate(self, stem: Path, name: str) -> None:
         """Writes a certificate for a host or a link's user to `stem.crt`, and its key to `stem.key`."""
@@ -26,7 +27,7 @@ class Authority:
             key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
         )
 
-    def _sign(self, name: str, key: ec.EllipticCurvePrivateKey, extension) -> bytes:
+    def _sign(self, name: str, key: ec.EllipticCurvePrivateKey, *extensions) -> bytes:
         issuer, subject = (
             x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, text)])
             for text in (self._name, name)
@@ -35,5 +36,10 @@ class Authority:
         builder = x509.CertificateBuilder(
             issuer, subject, key.public_key(), x509.random_serial_number(), now - day, now + day
         )
-        signed = builder.add_extension(extension, critical=False).sign(self._key, hashes.SHA256())
-        return signed.public_bytes(Encoding.PEM)
+        for extension in (
+            *extensions,
+            x509.SubjectKeyIdentifier.from_public_key(key.public_key()),
+            x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key()),
+        ):
+            builder = builder.add_extension(extension, isinstance(extension, x509.BasicConstraints))
+        return builder.sign(self._key, hashes.SHA256()).public_bytes(Encoding.PEM)

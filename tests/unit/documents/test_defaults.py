@@ -36,7 +36,11 @@ def list_documented():
 
 
 def has_match(differences, patterns):
-    return any(all(map(fnmatch, pair, pattern)) for pair in differences for pattern in patterns)
+    return any(
+        all(map(fnmatch, pair, pattern, strict=False))
+        for pair in differences
+        for pattern in patterns
+    )
 
 
 def test_each_difference_has_a_row():

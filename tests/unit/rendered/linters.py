@@ -5,16 +5,20 @@ can reach. kube-score makes the same kind of checks, across objects too (a budge
 a service for each pod). Both work without a network once they are installed.
 """
 
+import atexit
 import json
 import os
 import shutil
 import subprocess
+import sys
+import tempfile
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 import yaml
 
-from tests.support.environments import INSTALL_SECONDS, tool_environment
+from tests.support.environments import INSTALL_SECONDS
 
 KUBE_SCORE = "github.com/zegl/kube-score/cmd/kube-score@v1.20.0"
 RUN_SECONDS = 180
@@ -50,11 +54,22 @@ def kube_score_program(folder: Path) -> Path:
     return folder / "kube-score"
 
 
+@cache
+def install_checkov() -> Path:
+    """Installs checkov for Python 3.14: its orjson and pycares lack wheels for 3.15 on Debian 12."""
+    uv, home = Path(sys.prefix) / "bin/uv", Path(tempfile.mkdtemp(prefix="checkov-"))
+    atexit.register(shutil.rmtree, home)
+    options = ["--no-config", "--no-python-downloads", "--python"]
+    _run([uv, "venv", *options, "3.14", home], INSTALL_SECONDS)
+    locked = ["--require-hashes", "--only-binary", ":all:", Path(__file__).with_name("checkov.txt")]
+    _run([uv, "pip", "sync", *options, home, *locked], INSTALL_SECONDS)
+    return home / "bin/checkov"
+
+
 def checkov(folder: Path) -> list[Finding]:
     """What checkov's Kubernetes checks say against the manifests below a folder."""
     options = ["--framework", "kubernetes", "--skip-download", "--quiet", "--compact", "-o", "json"]
-    program = tool_environment("checkov") / "bin" / "checkov"
-    told = _run([program, "-d", folder, *options, "--soft-fail"], RUN_SECONDS)
+    told = _run([install_checkov(), "-d", folder, *options, "--soft-fail"], RUN_SECONDS)
     report = json.loads(told)
     files = sum(1 for _ in folder.rglob("*.yaml"))
     summary = report["summary"]

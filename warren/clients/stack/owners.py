@@ -62,5 +62,5 @@ def _parse_owner(secret: JsonMapping) -> Owner | None:
         return Owner(
             owner["id"], document, owner.get("shared", {}), links, secret["metadata"]["name"]
         )
-    except (KeyError, ValueError, OSError, EOFError, zlib.error, OutputsError):
+    except KeyError, ValueError, OSError, EOFError, zlib.error, OutputsError:
         return None

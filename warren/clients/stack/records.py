@@ -115,7 +115,7 @@ def read_records(cluster: Cluster, namespace: str | None) -> list[Record]:
             parse_record(item["metadata"], base64.b64decode(item["data"][OUTPUTS_KEY]).decode())
             for item in secrets
         ]
-    except (KeyError, ValueError, OutputsError):
+    except KeyError, ValueError, OutputsError:
         raise WarrenError(
             f"The stack in context '{cluster.context}' is from another version of warren.",
             "Use the version that deployed it.",

@@ -12,8 +12,9 @@ import time
 from collections.abc import Callable, Generator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import quote
 
 from warren.clients import agent
@@ -29,8 +30,6 @@ from warren.errors import WarrenError
 from warren.project.polling import poll, skip_repeats
 from warren.project.progress import Progress
 from warren.project.suggestions import suggest_kubectl
-
-Answer = TypeVar("Answer")
 
 ADMIN = "admin"
 POLL_SECONDS = 1.0
@@ -165,29 +164,21 @@ class RegionBrokers:
     def __init__(self, outputs: StackOutputs[str], name: str, directory: Path) -> None:
         self.name, self.namespace, self.outputs = name, outputs.namespace, outputs
         self.cluster = open_cluster(outputs, name, directory)
-        # Not `cached_property`: in Python 3.11 all instances share its lock, so that a region that does not
-        # answer would hold up the others.
-        self._pods: list[str] | None = None
-        self._declared: DeclaredDefinitions | None = None
 
-    @property
+    @cached_property
     def pods(self) -> list[str]:
         """The names of the brokers that were ready when this was first read."""
-        if self._pods is None:
-            self._pods = list_ready_pods(self.cluster, self.namespace)
-        return self._pods
+        return list_ready_pods(self.cluster, self.namespace)
 
     def ask_absent_brokers_last(self, state: agent.AgentState | None) -> None:
         """Reorders `pods` by an agent's state. The pod of a lost machine stays ready for about a minute."""
         absent = agent.list_brokers(state, "absent")
-        self._pods = sorted(self.pods, key=lambda pod: pod in absent)
+        self.pods = sorted(self.pods, key=lambda pod: pod in absent)
 
-    @property
+    @cached_property
     def declared(self) -> DeclaredDefinitions:
         """The declared definitions and the administrator's password."""
-        if self._declared is None:
-            self._declared = read_definitions(self.cluster, self.namespace)
-        return self._declared
+        return read_definitions(self.cluster, self.namespace)
 
     @property
     def login(self) -> Login:
@@ -294,7 +285,7 @@ class LiveRegion(RegionBrokers):
                     management.get("/api/whoami")
             except ManagementError:
                 continue
-            self._pods = [pod, *(other for other in self.pods if other != pod)]
+            self.pods = [pod, *(other for other in self.pods if other != pod)]
             return
 
 
@@ -315,7 +306,7 @@ def refuse_unknown_regions(outputs: StackOutputs[str], *names: str) -> None:
             raise WarrenError(f"There is no region '{name}'.", f"Regions: {regions}.", 2)
 
 
-def ask_regions(
+def ask_regions[Answer](
     names: Sequence[str], ask: Callable[[str], Answer]
 ) -> tuple[dict[str, Answer], dict[str, WarrenError]]:
     """Asks regions in parallel, so that timeouts do not add up. Returns the answers and the errors by
@@ -332,7 +323,7 @@ def ask_regions(
     return answers, errors
 
 
-def retry_while_silent(step: Callable[[], Answer], progress: Progress) -> Answer:
+def retry_while_silent[Answer](step: Callable[[], Answer], progress: Progress) -> Answer:
     """Runs a step, and repeats it while the region does not answer, as with lost packets, or a broker or
     agent that is starting.
 

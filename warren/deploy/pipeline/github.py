@@ -96,7 +96,7 @@ def _fetch_field(url: str, field: str, token: str, permission: str) -> Any:
         raise WarrenError(f"GitHub {reason.text}.", _CHECK_GITHUB) from None
     except ValueError:
         raise WarrenError("GitHub's answer is no JSON.", _CHECK_GITHUB) from None
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         raise WarrenError(f"GitHub's answer lacks `{field}`.", _CHECK_GITHUB) from None
 
 
@@ -106,5 +106,5 @@ def _is_rate_limit(error: urllib.error.HTTPError) -> bool:
     # Only the message tells a secondary rate limit from a missing permission.
     try:
         return b"rate limit" in error.read(1024)
-    except (OSError, http.client.HTTPException):
+    except OSError, http.client.HTTPException:
         return False

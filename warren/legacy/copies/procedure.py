@@ -12,7 +12,7 @@ from warren.legacy.copies.replay.target import ReplayTarget
 from warren.legacy.copies.replay.text import ReplayProgressPrinter, describe_replayed
 from warren.project.suggestions import suggest_command
 from warren.recover.promotion.preflight import PromotionScope
-from warren.recover.promotion.procedure import Promotion, Result
+from warren.recover.promotion.procedure import Promotion, PromotionResult
 
 
 def open_copies(scope: PromotionScope, source: str, target: str) -> ReplayTarget:
@@ -24,7 +24,7 @@ def jobs_to_json(replay: ReplayProgress) -> list[dict[str, Any]]:
     return [asdict(job) for job in replay.jobs]
 
 
-class CopiesPromotion(Promotion[Result], ABC):
+class CopiesPromotion[Result: PromotionResult](Promotion[Result], ABC):
     @cached_property
     def _copies(self) -> ReplayTarget:
         """The new primary, with its copies of the old one."""

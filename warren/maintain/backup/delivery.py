@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import secrets
-import ssl
 from collections.abc import Generator
 
 import pika
@@ -15,6 +14,7 @@ from pika.exceptions import AMQPError, ChannelClosedByBroker
 from warren.clients.stack.region import LiveRegion, api_path, translate_failures
 from warren.clients.stack.temporary import create_user, delete_afterwards
 from warren.clients.streams import forward_local_port
+from warren.clients.tls import create_tls_context
 from warren.errors import WarrenError
 
 AGAIN = "Some messages may be restored already: run the command again with --replace."
@@ -45,7 +45,7 @@ def open_channel(region: LiveRegion, vhost: str) -> Generator[BlockingChannel]:
                 read="^warren[.]verify[.]",
                 write="^warren[.]restore[.]",
             )
-        trust = ssl.create_default_context(cadata=region.login.ca)
+        trust = create_tls_context(region.login.ca)
         with forward_local_port(region.cluster, region.namespace, region.pods[0], _PORT) as port:
             parameters = pika.ConnectionParameters(
                 "127.0.0.1",
@@ -65,7 +65,7 @@ def open_channel(region: LiveRegion, vhost: str) -> Generator[BlockingChannel]:
                     f"{region.name} refused messages: {error.reply_text}.",
                     f"If a queue is full, raise its limit or restore with --into. {AGAIN}",
                 ) from None
-            except (AMQPError, AMQPConnectorException):
+            except AMQPError, AMQPConnectorException:
                 raise WarrenError(
                     f"The connection to {region.name} failed, or an alarm blocked it.", AGAIN
                 ) from None

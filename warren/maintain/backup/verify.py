@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from typing import cast
 
 import pika
 from pika.adapters.blocking_connection import BlockingChannel
@@ -115,8 +116,9 @@ def consume_digests(channel: BlockingChannel, queue: str, count: int) -> Iterabl
     for _, (method, properties, body) in zip(range(count), deliveries, strict=False):
         if method is None or properties is None or body is None:
             break
-        channel.basic_ack(method.delivery_tag)
-        yield digest_message(method.routing_key, properties, body)
+        # pika's types allow None for the fields of a frame that has not been decoded yet.
+        channel.basic_ack(cast("int", method.delivery_tag))
+        yield digest_message(cast("str | bytes", method.routing_key), properties, body)
     channel.cancel()
 
 

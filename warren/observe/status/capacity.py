@@ -130,5 +130,5 @@ def list_objects(cluster: Cluster, namespace: str, path: str) -> Sequence[Mappin
     """Returns none if they can't be listed: operators have needed no right to claims and events."""
     try:
         return cluster.request("GET", f"/api/v1/namespaces/{namespace}/{path}").get("items") or ()
-    except (ApiError, UnansweredError):
+    except ApiError, UnansweredError:
         return ()

@@ -55,6 +55,6 @@ def _read_region_notes(
             return
         newest = max(pods, key=lambda pod: pod["metadata"]["creationTimestamp"])
         log = read_log(cluster, outputs.namespace, newest["metadata"]["name"])
-    except (OSError, ApiError):
+    except OSError, ApiError:
         return
     yield from (line for line in log.splitlines() if line.startswith(_NOTES))

@@ -39,7 +39,7 @@ def find_overridden(declared: _Document, live: _Document) -> Iterator[tuple[str,
             kind = read_queue_type(item) if section == "queues" else EXCHANGE
             try:
                 text = _describe_difference(wanted[vhost], found[vhost], kind, item["name"])
-            except (ValueError, regex.error):
+            except ValueError, regex.error:
                 continue  # only the broker can match somebody's pattern, and the job asks the broker
             if text:
                 yield section, f"{section.removesuffix('s')} {item['name']} in vhost {vhost}", text

@@ -46,7 +46,7 @@ def fetch_placements(cluster: Cluster, namespace: str) -> list[BrokerPlacement]:
     """Returns the placement of each broker that has a pod; none if the pods cannot be listed."""
     try:
         return [_locate_pod(cluster, pod) for pod in list_broker_pods(cluster, namespace)]
-    except (ApiError, UnansweredError):
+    except ApiError, UnansweredError:
         return []
 
 
@@ -135,5 +135,5 @@ def _has_one_node(cluster: Cluster, placements: Sequence[BrokerPlacement]) -> bo
         return False
     try:
         return len(cluster.request("GET", "/api/v1/nodes?limit=2")["items"]) == 1
-    except (ApiError, UnansweredError):
+    except ApiError, UnansweredError:
         return False

@@ -7,15 +7,12 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
-from typing import TypeVar
 
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.observe.status.region_query import RegionAnswers
 from warren.observe.status.status import add_owned_links, assess_stack, query_stack
 from warren.observe.status.status_model import StackStatus
-
-Item = TypeVar("Item")
 
 
 def fetch_program_status(
@@ -43,7 +40,7 @@ def fetch_program_status(
     )
     counts = Counter(region for stack in stacks for region in stack.regions)
 
-    def merge(select: Callable[[StackStatus], Mapping[str, Item]]) -> dict[str, Item]:
+    def merge[Item](select: Callable[[StackStatus], Mapping[str, Item]]) -> dict[str, Item]:
         return {
             stack.regions[region].cluster_name if counts[region] > 1 else region: item
             for stack, part in zip(stacks, parts, strict=True)

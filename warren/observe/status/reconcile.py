@@ -213,7 +213,7 @@ class _RegionRepair(RegionBrokers):
         for pod in reversed(pods):
             try:
                 log = read_log(self.cluster, self.namespace, pod["metadata"]["name"], tailLines=20)
-            except (OSError, ApiError):
+            except OSError, ApiError:
                 continue
             said = [line for line in log.splitlines() if line.startswith("FAILED: ")]
             if said:

@@ -75,7 +75,7 @@ def parse_role(state: Mapping[str, Any] | None) -> Role | None:
             },
             told_earlier=told_earlier,
         )
-    except (KeyError, TypeError, ValueError, AttributeError):
+    except KeyError, TypeError, ValueError, AttributeError:
         return None  # of another version
 
 

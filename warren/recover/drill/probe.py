@@ -9,13 +9,13 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-import ssl
 import threading
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from warren.clients.tls import create_tls_context
 from warren.recover.drill.measurements import ProbeLog
 
 SENDER_RATE = 25.0
@@ -167,7 +167,7 @@ class Probe:
 
         places = self._client_settings["places"]
         place = places[turn % len(places)]
-        context = ssl.create_default_context(cadata=place.get("ca", self._client_settings["ca"]))
+        context = create_tls_context(place.get("ca", self._client_settings["ca"]))
         parameters = pika.ConnectionParameters(
             resolve_addresses(place["host"], self._client_settings["name_servers"])[0],
             place["port"],

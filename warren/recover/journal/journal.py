@@ -68,7 +68,7 @@ def describe_user() -> str:
 def _user_name() -> str:
     try:
         return getpass.getuser()
-    except (OSError, KeyError):  # the user has no passwd entry
+    except OSError, KeyError:  # the user has no passwd entry
         return str(os.getuid())
 
 

@@ -12,7 +12,6 @@ from dataclasses import replace
 from typing import Any
 
 from warren.clients.stack.region import (
-    Answer,
     LiveRegion,
     read_parameter,
     retry_while_silent,
@@ -83,7 +82,7 @@ class PromotionRun:
         """Adds messages that a failback recovered. Each run counts only its own."""
         self._update_entry(recovered=self.entry.recovered + count)
 
-    def retry(self, step: Callable[[], Answer]) -> Answer:
+    def retry[Answer](self, step: Callable[[], Answer]) -> Answer:
         """Runs an action, and repeats it while the region does not answer."""
         return retry_while_silent(step, self._progress)
 

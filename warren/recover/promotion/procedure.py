@@ -6,7 +6,7 @@ import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from warren.clients.stack.region import LiveRegion
 from warren.project.procedure import Procedure, Step, do_nothing
@@ -67,10 +67,7 @@ class PromotionResult:
         }
 
 
-Result = TypeVar("Result", bound=PromotionResult)
-
-
-class Promotion(Procedure, ABC, Generic[Result]):
+class Promotion[Result: PromotionResult](Procedure, ABC):
     """The steps that make a region primary.
 
     A run that resumes an interrupted one repeats all steps: each returns at once if its work is done.

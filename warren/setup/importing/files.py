@@ -142,7 +142,7 @@ def _errors_naming_file(name: str) -> Generator[None]:
         if error.message.startswith(name):
             raise
         raise WarrenError(f"{name}: {error.message}", error.remedy, 2) from None
-    except (AttributeError, KeyError, TypeError, ValueError, RecursionError):
+    except AttributeError, KeyError, TypeError, ValueError, RecursionError:
         # Charts and operators have too many keys to check the type of each beforehand.
         raise WarrenError(
             f"{name} has a value of the wrong type, such as a string in place of a mapping.",

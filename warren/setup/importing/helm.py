@@ -370,7 +370,7 @@ def _add_definitions(
     for origin, text in texts.items():
         try:
             document = json.loads(render_values(text, context))
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             document = None
         if isinstance(document, dict):
             source.add_export(document)

@@ -130,7 +130,7 @@ def _drop_values(values: dict[str, Any], reasons: dict[Loc, str], notes: Notes) 
         for part in _path_to_drop(loc):
             try:
                 ancestors.append(ancestors[-1][part])
-            except (KeyError, IndexError, TypeError):
+            except KeyError, IndexError, TypeError:
                 break
         if len(ancestors) > 2:
             dropped_path, rest = loc[: len(ancestors) - 1], loc[len(ancestors) - 1 :]

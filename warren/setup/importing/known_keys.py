@@ -7,12 +7,12 @@ can't get lost in silence.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
 
-KnownKeys: TypeAlias = Mapping[str, "str | KnownKeys"]
+type KnownKeys = Mapping[str, str | KnownKeys]
 """By key: `CARRIED`, why the key is left out, or the known keys of its mapping or of its list's items."""
 
 CARRIED = ""

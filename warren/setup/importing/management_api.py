@@ -45,7 +45,7 @@ def read_ca_certificate(file: Path | None) -> str:
     try:
         text = file.read_text("ascii")
         ssl.create_default_context(cadata=text)
-    except (OSError, ValueError, ssl.SSLError):
+    except OSError, ValueError, ssl.SSLError:
         raise WarrenError(
             f"{file} has no CA certificate in PEM format.", "Name another with --ca.", 2
         ) from None

@@ -107,7 +107,7 @@ def parse_json(text: str, file: Path) -> dict[str, Any]:
         raise WarrenError(
             f"{file}, line {error.lineno}: invalid JSON: {error.msg}.", "Export it again.", 2
         ) from None
-    except (RecursionError, ValueError):
+    except RecursionError, ValueError:
         raise nothing_to_import_error(file) from None
     if not isinstance(document, dict):
         raise nothing_to_import_error(file)
@@ -144,7 +144,7 @@ def parse_yaml_mappings(text: str, file: Path) -> list[Any]:
         raise WarrenError(
             f"{file}, line {line}: invalid YAML: {problem}.", "Correct it.", 2
         ) from None
-    except (yaml.YAMLError, ValueError):
+    except yaml.YAMLError, ValueError:
         raise nothing_to_import_error(file) from None
     if has_more_values(parsed, _MAX_YAML_VALUES):
         raise WarrenError(

@@ -49,7 +49,7 @@ def _format_table(state: MigrationState) -> Iterator[str]:
     ]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
-        yield "  ".join(map(str.ljust, row, widths)).rstrip()
+        yield "  ".join(map(str.ljust, row, widths, strict=False)).rstrip()
     if len(queues) > _ROWS:
         yield f"and {len(queues) - _ROWS} more; --json has all"
 

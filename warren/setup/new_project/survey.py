@@ -113,7 +113,7 @@ def survey_cluster(context: KubeContext, directory: Path) -> ClusterSurvey:
         ) from None
     except UnansweredError as error:
         raise WarrenError(f"{error.summary}.", error.reason.remedy) from None
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         raise WarrenError(
             f"{cluster.description} does not answer as Kubernetes does.",
             "Check the server's address.",

@@ -133,7 +133,7 @@ def detect_hash_algorithm(user: str, value: str) -> str:
     """
     try:
         size = len(base64.b64decode(value, validate=True))
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         size = 0
     if size - _SALT not in _ALGORITHMS:
         raise ValueError(

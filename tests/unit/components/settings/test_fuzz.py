@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path
 from types import FrameType
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, Phase, example, given, settings
@@ -48,7 +48,6 @@ from warren.project.settings import check_keys
 
 pytestmark = pytest.mark.soak
 
-Result = TypeVar("Result")
 
 SOAK = int(os.environ.get("WARREN_SOAK", "0"))
 """Examples of each test; 0 for the few that are the same each time."""
@@ -92,7 +91,7 @@ class _TooLong(BaseException):
     """No Exception, so that nothing on the way takes it for something else."""
 
 
-def _within(what: Callable[[], Result]) -> Result:
+def _within[Result](what: Callable[[], Result]) -> Result:
     """What a call gives, if it ends in time; a call that does not is ended."""
     late: list[bool] = []
 

@@ -102,7 +102,7 @@ def test_missing_or_forbidden_prometheus_is_reported(
         raise failure
 
     monkeypatch.setattr("warren.clients.streams.forward_port", refused)
-    monkeypatch.setattr("ssl.create_default_context", lambda **_: None)
+    monkeypatch.setattr("warren.clients.streams.create_tls_context", lambda _: None)
     with pytest.raises(PrometheusError) as error, prometheus.open_prometheus(Someone(), "mq", ""):  # pyright: ignore[reportArgumentType]
         pass
     assert words in str(error.value)

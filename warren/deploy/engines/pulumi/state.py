@@ -113,7 +113,7 @@ def logged_in_backend(project: Project) -> str | None:
         return str(url)
     try:
         current = json.loads((locate_pulumi_home() / "credentials.json").read_text()).get("current")
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     return str(current) if current else None
 
@@ -158,7 +158,7 @@ def deployed_backend(project: Project) -> str | None:
         return f"file://{_private_backend_directory(project)}"
     try:
         return str(json.loads(backend_file(project).read_text())["backend"])
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         return None
 
 
@@ -196,7 +196,7 @@ def dead_lock_holder(project: Project, backend: Backend) -> int | None:
             if content["hostname"] != socket.gethostname():
                 return None
             holders.append(int(content["pid"]))
-        except (OSError, ValueError, KeyError):
+        except OSError, ValueError, KeyError:
             return None
     if not holders or any(_is_process_alive(pid) for pid in holders):
         return None
@@ -226,7 +226,7 @@ def _has_private_resources(project: Project) -> bool:
     )
     try:
         checkpoint = json.loads(file.read_text())["checkpoint"]
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         return False
     latest = cast("dict[str, Any]", checkpoint.get("latest") or {})
     return bool(latest.get("resources") or latest.get("pending_operations"))

@@ -7,7 +7,7 @@ import struct
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 import pika
 
@@ -39,7 +39,7 @@ class CopyRecord:
 
     @property
     def headers(self) -> Mapping[str, Any]:
-        return self.decoded_properties.headers or {}
+        return cast("Mapping[str, Any]", self.decoded_properties.headers or {})
 
 
 def read_records(file: Path) -> Iterator[CopyRecord]:

@@ -36,50 +36,53 @@ Action = Literal["set-aside", "bring-back", "discard", "show", "stop"]
 
 
 def leftovers(
-    region: Annotated[str, typer.Option("--region", help="The former primary.")],
+    region: Annotated[str, typer.Option("--region", description="The former primary.")],
     stack: StackName = "dev",
     queues: Annotated[
         list[str] | None,
-        typer.Option("--queue", help="VHOST/QUEUE; can be repeated. Default: all queues."),
+        typer.Option("--queue", description="VHOST/QUEUE; can be repeated. Default: all queues."),
     ] = None,
     set_aside: Annotated[
         bool,
         typer.Option(
-            "--set-aside", help="Quarantine the messages, so that no application gets them."
+            "--set-aside", description="Quarantine the messages, so that no application gets them."
         ),
     ] = False,
     bring_back: Annotated[
-        bool, typer.Option("--bring-back", help="Move quarantined messages back into their queues.")
+        bool,
+        typer.Option(
+            "--bring-back", description="Move quarantined messages back into their queues."
+        ),
     ] = False,
     discard: Annotated[
-        bool, typer.Option("--discard", help="Delete quarantined messages for good.")
+        bool, typer.Option("--discard", description="Delete quarantined messages for good.")
     ] = False,
     show: Annotated[
         int | None,
         typer.Option(
             "--show",
             metavar="N",
-            min=1,
-            max=200,
-            help="Show the first N quarantined messages of each queue, without bodies. They stay.",
+            ge=1,
+            le=200,
+            description="Show the first N quarantined messages of each queue, without bodies. They stay.",
         ),
     ] = None,
     stop: Annotated[
         bool,
-        typer.Option("--stop", help="Stop moves that an earlier command started."),
+        typer.Option("--stop", description="Stop moves that an earlier command started."),
     ] = False,
     unfenced: Annotated[
         bool,
         typer.Option(
             "--unfenced",
-            help="Confirm, for a region without fencing, that no application is connected.",
+            description="Confirm, for a region without fencing, that no application is connected.",
         ),
     ] = False,
     force: Annotated[
         bool,
         typer.Option(
             "--force",
-            help="Quarantine though the region's unreplicated messages were not delivered elsewhere.",
+            description="Quarantine though the region's unreplicated messages were not delivered elsewhere.",
         ),
     ] = False,
     dry_run: DryRun = False,

@@ -42,18 +42,20 @@ SCHEMA = "warren.replay/1"
 def replay(
     source: Annotated[
         str,
-        typer.Option("--of", help="The region whose messages are replayed. It is not contacted."),
+        typer.Option(
+            "--of", description="The region whose messages are replayed. It is not contacted."
+        ),
     ],
     target: Annotated[
         str,
         typer.Option(
-            "--region", help="The region with the copies, where the messages are delivered."
+            "--region", description="The region with the copies, where the messages are delivered."
         ),
     ],
     stack: StackName = "dev",
     queues: Annotated[
         list[str] | None,
-        typer.Option("--queue", help="VHOST/QUEUE; can be repeated. Default: all queues."),
+        typer.Option("--queue", description="VHOST/QUEUE; can be repeated. Default: all queues."),
     ] = None,
     margin: Annotated[
         float,
@@ -63,7 +65,7 @@ def replay(
         ),
     ] = MARGIN_SECONDS,
     again: Annotated[
-        bool, typer.Option("--again", help="Also deliver what an earlier replay delivered.")
+        bool, typer.Option("--again", description="Also deliver what an earlier replay delivered.")
     ] = False,
     dry_run: DryRun = False,
     yes: Yes = False,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import http.client
 import json
 import socket
-import ssl
 from collections.abc import Generator
 from contextlib import contextmanager
 from typing import Any
@@ -229,10 +228,10 @@ def test_invalid_agent_response_yields_none(
         near.close()
         far.close()
 
-    def context(**_: object) -> Plain:
+    def context(_ca: str) -> Plain:
         return Plain()
 
-    monkeypatch.setattr(ssl, "create_default_context", context)
+    monkeypatch.setattr("warren.clients.streams.create_tls_context", context)
     monkeypatch.setattr("warren.clients.streams.forward_port", forwarded)
     cluster: Any = None
     assert agent.fetch_state(cluster, "rabbitmq", ["rabbitmq-0"], LOGIN) is None

@@ -1,13 +1,12 @@
 """What the stack files say. To let stacks differ in another argument, add a field here and pass it on."""
 
 from dataclasses import dataclass, field
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 import pulumi
 
 from warren.components import types
 
-Section = TypeVar("Section")
 PullPolicy = Literal["Always", "IfNotPresent", "Never"]
 
 
@@ -48,7 +47,7 @@ class Monitoring:
     image_pull_policy: PullPolicy = "IfNotPresent"
 
 
-def read_section(section: type[Section], path: str, values: dict[str, Any]) -> Section:
+def read_section[Section](section: type[Section], path: str, values: dict[str, Any]) -> Section:
     """Refuses a missing key, and a key that the program would ignore. The components check the values."""
     try:
         return section(**values)
