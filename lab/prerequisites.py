@@ -38,8 +38,8 @@ KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 INSTALL_VARIABLE = "WARREN_LAB_INSTALL"
 """Environment variable; "no" keeps the lab from installing packages."""
 
-OLDEST_GO = (1, 24)
-"""The `go` line of go/go.mod, which CoreDNS and client-go set."""
+OLDEST_GO = (1, 27)
+"""The `go` line of go/go.mod."""
 
 FREE_DISK_GIB = 12
 FREE_MEMORY_GIB = 4

@@ -8,8 +8,7 @@ from functools import cache
 from warren.lab.parts import cache_root
 
 ACTIONLINT = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.12"
-KUBELOGIN = "v0.2.21"
-"""The newest that Go 1.26.8 builds."""
+KUBELOGIN = "v0.2.23"
 BUILD_SECONDS = 1800
 
 

@@ -9,7 +9,7 @@ from tests.lab.waiting import poll_until
 from warren.lab.parts import build_cached, cache_root, run_logged
 from warren.lab.pki import CertificateAuthority
 
-VERSION = "v1.8.0"
+VERSION = "v1.12.0"
 BUCKET = "backups"
 PORT = 7070
 
