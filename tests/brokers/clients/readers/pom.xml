@@ -7,7 +7,7 @@
     <dependency>
       <groupId>org.springframework.amqp</groupId>
       <artifactId>spring-rabbit</artifactId>
-      <version>4.2.0</version>
+      <version>4.2.1</version>
     </dependency>
     <dependency>
       <groupId>com.rabbitmq.client</groupId>
@@ -17,7 +17,7 @@
     <dependency>
       <groupId>com.rabbitmq</groupId>
       <artifactId>stream-client</artifactId>
-      <version>1.13.1</version>
+      <version>1.13.2</version>
     </dependency>
   </dependencies>
 </project>

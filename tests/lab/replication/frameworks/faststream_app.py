@@ -10,12 +10,9 @@ from ledger import URL, record, tls
 
 broker = RabbitBroker(URL, security=BaseSecurity(tls()), logger=None)
 queue = RabbitQueue("signups")
-subscriber = broker.subscriber(queue)
-# FastStream sets this only after it has begun to consume, and never acknowledges what it gets before.
-subscriber.running = True
 
 
-@subscriber
+@broker.subscriber(queue)
 async def work(identity: str):
     record("processed", identity)
 
