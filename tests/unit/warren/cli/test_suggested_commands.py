@@ -91,6 +91,9 @@ TREES = {
 }
 
 
+WITH_HELP_TEXTS = ("typer.Option", "typer.Argument", "typer.Typer")
+
+
 def is_suggestion(node: ast.AST) -> bool:
     return isinstance(node, ast.Call) and ast.unparse(node.func) == "suggest_command"
 
@@ -111,7 +114,7 @@ def find_texts(node: ast.AST) -> Iterator[str]:
     elif not (
         is_suggestion(node)
         or (isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant))
-        or (isinstance(node, ast.keyword) and node.arg == "help")
+        or (isinstance(node, ast.Call) and ast.unparse(node.func) in WITH_HELP_TEXTS)
     ):
         for child in ast.iter_child_nodes(node):
             yield from find_texts(child)
