@@ -17,6 +17,7 @@ from warren.setup.importing.validation import has_more_values
 MAX_FILE_BYTES = 32 * 2**20
 """Definitions of 100,000 queues have about 20 MB."""
 
+_MAX_DEPTH = 100
 _MAX_YAML_BYTES = 4 * 2**20
 """YAML takes a hundred times as long to read as JSON."""
 
@@ -58,11 +59,28 @@ def normalize_documents(documents: list[Any], file: Path) -> list[Any]:
         raise WarrenError(
             f"{file} contains an unpaired surrogate (\\ud800 to \\udfff).", "Export it again.", 2
         ) from None
+    _refuse_deep_nesting(normalized, file)
     return [
         item
         for one in normalized
         for item in (one["items"] if one.get("kind") == "List" else [one])
     ]
+
+
+def _refuse_deep_nesting(documents: list[Any], file: Path) -> None:
+    """Raises WarrenError for what `json` parses, but the recursive conversion can't follow."""
+    level = documents
+    for _ in range(_MAX_DEPTH):
+        level = [
+            inner
+            for item in level
+            for inner in (item.values() if isinstance(item, dict) else item)
+            if isinstance(inner, dict | list)
+        ]
+    if level:
+        raise WarrenError(
+            f"{file} nests lists or mappings more than {_MAX_DEPTH} deep.", "Export it again.", 2
+        )
 
 
 def read_text(file: Path) -> str:
