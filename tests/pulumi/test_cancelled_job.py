@@ -21,7 +21,8 @@ from warren.deploy.pipeline.state import read_deployed_commit, read_locks
 pytestmark = [pytest.mark.engine, needs_pulumi]
 
 UP = ("pulumi", "up", "--stack", "dev", "--yes", "--skip-preview", "--non-interactive")
-SLOW_CREATION = """
+# A module of its own: dill can't serialize a class of `__main__.py` with Python 3.15.
+SLOW_PROVIDER = """
 import os
 import time
 
@@ -34,6 +35,12 @@ class Slow(dynamic.ResourceProvider):
         while not os.path.exists(props["directory"] + "/done"):
             time.sleep(0.1)
         return dynamic.CreateResult("made", props)
+"""
+SLOW_CREATION = """
+import os
+
+from pulumi import dynamic
+from slow import Slow
 
 
 class Thing(dynamic.Resource):
@@ -48,6 +55,7 @@ Thing(Slow(), "slow", {"directory": os.getcwd()})
 def job(make_project: MakeProject, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The job's temporary directory. The working directory is a repository with an empty stack."""
     monkeypatch.chdir(make_project(SLOW_CREATION).directory)
+    Path("slow.py").write_text(SLOW_PROVIDER)
     monkeypatch.setenv("PULUMI_BACKEND_URL", f"file://{tmp_path}")
     monkeypatch.setenv("PULUMI_CONFIG_PASSPHRASE", "of the test")
     monkeypatch.setenv("PULUMI_SKIP_UPDATE_CHECK", "true")

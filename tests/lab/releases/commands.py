@@ -8,6 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+from tests.lab.conftest import ROOT
 from warren.components.shared.stack_outputs import StackOutputs, parse_stack_outputs
 
 
@@ -16,10 +17,11 @@ def warren(code: Path, project: Path, *arguments: str, stack="dev") -> str:
     for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml"):
         (project / name).unlink(missing_ok=True)
         (project / name).symlink_to(code / name)
+    paths = [code] if code == ROOT else [code, Path(__file__).with_name("lenient_tls")]
     done = subprocess.run(
         [sys.executable, "-m", "warren", *arguments, "--stack", stack, "--engine", "embedded"],
         cwd=project,
-        env={**os.environ, "PYTHONPATH": str(code)},
+        env={**os.environ, "PYTHONPATH": os.pathsep.join(map(str, paths))},
         capture_output=True,
         text=True,
         check=False,
