@@ -33,6 +33,14 @@ jobs:
         with:
           go-version-file: warren/observe/load/go/go.mod
           cache: false
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with:
+          node-version: 26
+          package-manager-cache: false
+      - uses: actions/setup-java@d1374f8ac74474200d16ef8ecee22c7ae7a51880 # v6.3.0
+        with:
+          distribution: temurin
+          java-version: 25
       - name: Install the keys of the images' packages
         run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
       - name: Soak
