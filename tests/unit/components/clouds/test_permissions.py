@@ -59,6 +59,15 @@ NOT_USED = {
         "ec2:CreateSecurityGroup",
         "ec2:DeleteSecurityGroup",
     ),
+    "a security group's MaxRules": (
+        "ec2:ModifySecurityGroupAttribute",
+        "ec2:ResetSecurityGroupAttribute",
+    ),
+    "flow logs of a core network; ours are of a VPC": ("networkmanager:GetCoreNetwork",),
+    "a pod identity's WorkloadIdentityConfig; ours name a role": (
+        "iam:PassWorkloadIdentityTemplate",
+    ),
+    "a zone's tier": ("route53:UpdateHostedZoneTier",),
     "flow logs into a bucket; ours go to CloudWatch by a role": (
         "autoscaling:DescribeTags",
         "logs:CreateLogDelivery",
