@@ -26,6 +26,7 @@ from warren.setup.importing.known_keys import (
 )
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
+from warren.setup.importing.parsing import refuse_deep_nesting
 from warren.setup.importing.placeholders import drop_placeholders
 from warren.setup.importing.releases import Release, is_unknown_chart, merge_values
 from warren.setup.importing.source import ImportSource
@@ -373,6 +374,7 @@ def _add_definitions(
         except TypeError, ValueError:
             document = None
         if isinstance(document, dict):
+            refuse_deep_nesting([document], origin)
             source.add_export(document)
         else:
             notes.add_omission(

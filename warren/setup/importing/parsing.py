@@ -59,7 +59,7 @@ def normalize_documents(documents: list[Any], file: Path) -> list[Any]:
         raise WarrenError(
             f"{file} contains an unpaired surrogate (\\ud800 to \\udfff).", "Export it again.", 2
         ) from None
-    _refuse_deep_nesting(normalized, file)
+    refuse_deep_nesting(normalized, str(file))
     return [
         item
         for one in normalized
@@ -67,7 +67,7 @@ def normalize_documents(documents: list[Any], file: Path) -> list[Any]:
     ]
 
 
-def _refuse_deep_nesting(documents: list[Any], file: Path) -> None:
+def refuse_deep_nesting(documents: list[Any], origin: str) -> None:
     """Raises WarrenError for what `json` parses, but the recursive conversion can't follow."""
     level = documents
     for _ in range(_MAX_DEPTH):
@@ -79,7 +79,7 @@ def _refuse_deep_nesting(documents: list[Any], file: Path) -> None:
         ]
     if level:
         raise WarrenError(
-            f"{file} nests lists or mappings more than {_MAX_DEPTH} deep.", "Export it again.", 2
+            f"{origin} nests lists or mappings more than {_MAX_DEPTH} deep.", "Export it again.", 2
         )
 
 

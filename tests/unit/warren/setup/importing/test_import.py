@@ -140,6 +140,12 @@ def test_import_reads_from_a_running_rabbitmq(tmp_path):
         ("old.config", "% old\n[{rabbit, [{heartbeat, 60}]}].", "Erlang terms"),
         ("deep.json", "[" * 100_000, "nothing to import"),
         ("nested.json", f'{{"queues": {"[" * 3000}{"]" * 3000}}}', "more than 100 deep"),
+        (
+            "values.yaml",
+            "loadDefinition: {enabled: true, existingSecret: d}\n"
+            f"""extraSecrets: {{d: {{load_definition.json: '{{"queues": {"[" * 3000}{"]" * 3000}}}'}}}}""",
+            "more than 100 deep",
+        ),
     ],
     ids=lambda value: value if isinstance(value, str) and "." in value[:12] else "",
 )
