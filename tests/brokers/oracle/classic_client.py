@@ -9,6 +9,7 @@ import json
 import time
 
 import pika
+import pytest
 
 from tests.brokers.cluster import Cluster
 from tests.brokers.waiting import SECONDS, wait_for_value, wait_until
@@ -81,7 +82,8 @@ class Client:
 
     def wait_until_timed_out(self) -> None:
         """Waits until the broker has closed the channel, which holds a message of basic.get."""
-        wait_until(lambda: self.connection.process_data_events() or self.channel.is_closed)
+        with pytest.raises(pika.exceptions.ChannelClosedByBroker, match="timed out"):
+            wait_until(self.connection.process_data_events)
 
     def receive(self, count: int, name="work") -> list[tuple[bytes, int | None]]:
         """Consumes without a prefetch, and holds the messages."""
