@@ -15,6 +15,7 @@ from warren.components.guards import Owner, guard_component
 from warren.components.guards.in_effect import check_stack_topology
 from warren.components.guards.outside.rules import check_outside_links
 from warren.components.guards.sample_values import check_sample_values
+from warren.components.guards.unsafe import refuse_unsafe_stack
 from warren.components.hold.outputs import hold_output
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq_cluster import RabbitMQCluster
@@ -152,6 +153,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         owner = Owner("Estate", name, args.authority)
         opts = identity.extend_options(opts)
         with guard_component(owner, args.context, args.settings, opts) as guarded:
+            refuse_unsafe_stack(args.settings, name if declared_by else None)
             # The policies read a stack file's key from the config.
             is_marked = args.settings.production and declared_by
             super().__init__(ESTATE, name, {"production": True} if is_marked else None, guarded)

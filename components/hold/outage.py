@@ -43,6 +43,8 @@ class Outage:
     Attributes:
         lost: the lost regions, by their names in the state.
         is_failover: whether the update holds all that can wait.
+        may_fail_over_unheld: whether a region is lost, and a failover would not be known as one, since
+            it could hold nothing.
         is_active_active: whether the failover takes over the traffic of an active region.
         applies_definitions: whether a failover applies the program's definitions, not the deployed ones.
         outdated: the new primaries that need those definitions before they open.
@@ -51,6 +53,7 @@ class Outage:
 
     lost: set[str] = field(default_factory=set[str])
     is_failover: bool = False
+    may_fail_over_unheld: bool = False
     is_active_active: bool = False
     applies_definitions: bool = False
     outdated: set[str] = field(default_factory=set[str])
@@ -61,6 +64,11 @@ class Outage:
     def holds_definitions(self) -> bool:
         """Whether the vhosts, users and links stay as they are deployed."""
         return self.is_failover and not self.applies_definitions
+
+    @property
+    def may_promote(self) -> bool:
+        """Whether the update may be a failover of any kind, which no rule may stop."""
+        return self.is_failover or self.may_fail_over_unheld
 
     def add_roles(
         self, dr: Dr, prefix: str = "", peers: Collection[str] = (), live_epoch: int = 0
@@ -74,14 +82,16 @@ class Outage:
         """
         self.lost.update(prefix + name for name in dr.lost)
         primary = prefix + dr.primary
-        may_hold = dr.lost and dr.hold_changes and dr.fence and dr.opened_epoch != dr.epoch
-        state = read_state_once() if may_hold else None
+        may_promote = bool(dr.lost) and dr.opened_epoch != dr.epoch
+        state = read_state_once() if may_promote and dr.hold_changes and dr.fence else None
+        self.may_fail_over_unheld |= may_promote and state is None
         if state is None or primary in self._primaries:
             return
         if not _is_promoting(state, dr, prefix, peers, live_epoch):
             return
         self._primaries.add(primary)
         if _needs_repair(state, primary):
+            self.may_fail_over_unheld = True
             pulumi.log.warn(
                 f"An earlier update has left the brokers of {dr.primary} unfinished, and they may be down. "
                 "So this failover applies all of the program, which may restart brokers"

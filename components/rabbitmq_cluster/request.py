@@ -15,6 +15,7 @@ from warren.components.failover.lost_clusters import mark_if_lost
 from warren.components.failover.member import Member
 from warren.components.guards import Owner
 from warren.components.guards.sample_values import check_sample_values
+from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq_cluster.arguments import (
     describe_arguments,
@@ -26,6 +27,7 @@ from warren.components.regions.hosting import Hosting
 from warren.components.regions.running_context import build_context
 from warren.components.settings import Settings
 from warren.components.settings.keywords.validation import validate_secret_names
+from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.shared.argument_names import use_wording
 from warren.components.shared.internals import get_internals
@@ -87,6 +89,7 @@ class ClusterRequest:
         needed = dict.fromkeys(self.own_settings.login_secrets, "authentication.secrets lists it")
         self._parser.refuse(validate_secret_names("logins", objects.logins, needed))
         self._parser.refuse(claim_namespace(name, self.own_settings.namespace, self.provider))
+        refuse_unsafe(find_unsafe(self.own_settings), self._parser.refuse_paths)
 
         self._take_role(opts)
         membership = self.member.membership if self.member else None

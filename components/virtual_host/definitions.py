@@ -11,6 +11,7 @@ import pulumi
 from warren.components.failover.group import FailoverGroup
 from warren.components.failover.omitted_standbys import OmittedMembers, warn_of_omitted_regions
 from warren.components.guards.in_effect import check_vhost_topology
+from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.hold.held_changes import get_held_changes
 from warren.components.hold.outage import get_outage
 from warren.components.hold.purposes import Purpose, add_purpose
@@ -37,6 +38,7 @@ from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
 from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.settings.rules.unsafe import find_unsafe_topology
 from warren.components.settings.rules.warnings import find_idle_producers, list_topology_warnings
 from warren.components.settings.validation.model import Finding, Loc
 from warren.components.settings.validation.suggestions import describe_undeclared
@@ -218,6 +220,7 @@ class VhostDefinitions:
                 *omitted.find_errors(),
             ]
         )
+        refuse_unsafe(find_unsafe_topology(self.topology), self._parser.refuse_paths)
         # A deployed vhost serves its other users, so it only gets a warning.
         if not self._identity.urns:
             self._parser.refuse(find_idle_producers(self.topology))

@@ -84,6 +84,10 @@ class StackArguments:
         """Refuses findings about the keys below `loc`, in the words of the arguments."""
         self.refuse((self._locate(at), text) for at, text in prefix_findings(loc, findings))
 
+    def refuse_paths(self, findings: Iterable[Finding]) -> None:
+        """Refuses findings with the paths of a stack file, in the words of the arguments."""
+        self.refuse_keys((), findings)
+
     def _validate(self, arguments: Mapping[str, Any]) -> tuple[Settings, Iterable[Finding]]:
         with use_wording(self.wording):
             return self._validate_as_stack(arguments)

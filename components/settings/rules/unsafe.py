@@ -1,0 +1,30 @@
+"""Declarations that would lose, misroute or leak messages, and whose meaning is not clear.
+
+They are no errors of the settings: a deployed stack may have them, and commands and failovers have to read
+that stack. `guards/unsafe.py` refuses them in every other update.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+
+from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.validation.model import Finding
+
+_RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = ()
+
+_TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = ()
+
+
+def find_unsafe(settings: Settings) -> Iterator[Finding]:
+    """Yields the unsafe declarations of a stack, by their paths in a stack file."""
+    for rule in _RULES:
+        yield from rule(settings)
+    yield from find_unsafe_topology(settings.topology)
+
+
+def find_unsafe_topology(topology: Topology) -> Iterator[Finding]:
+    """Yields those that concern the topology alone. Their paths begin with `topology` too."""
+    for rule in _TOPOLOGY_RULES:
+        yield from rule(topology)
