@@ -35,7 +35,7 @@ __all__ = [
     "VirtualHost",
 ]
 
-__version__ = "0.11.0.dev0"
+__version__ = "0.12.0.dev0"
 """The version of warren. The package's metadata, `warren --version` and the outputs read it here."""
 
 _MODULES = {

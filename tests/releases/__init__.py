@@ -11,5 +11,11 @@ COMMITS = {
     "0.8.0": "8d7e81a3",
     "0.9.0": "e981d171",
     "0.10.0": "f20b16d7",
+    "0.11.0": "14edfc7e",
 }
-"""Every release has a commit here, and a folder in `kept/`."""
+"""Every release has a commit here, and what it stored in `kept/`: its outputs and a state."""
+
+BASELINE = "0.11.0"
+"""The oldest release whose programs and stack files are kept, and tested with today's code."""
+
+SUPPORTED = list(COMMITS)[list(COMMITS).index(BASELINE) :]

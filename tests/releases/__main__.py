@@ -1,10 +1,10 @@
-"""Keeps what a release leaves, for the tests of those after it: `python -m tests.releases 0.11.0`."""
+"""Keeps what a release leaves, for the tests of those after it: `python -m tests.releases 0.12.0`."""
 
 from __future__ import annotations
 
 import sys
 
-from tests.releases import COMMITS, upgrades
+from tests.releases import SUPPORTED, upgrades
 from tests.releases.generated_files import format_released_files
 from tests.releases.keeping import keep_release
 from warren.setup.new_project.workflows import RELEASED_FILES
@@ -19,6 +19,6 @@ def main(release: str) -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2 or sys.argv[1] not in COMMITS:
-        sys.exit(f"Name a release of tests/releases/__init__.py: {', '.join(COMMITS)}")
+    if len(sys.argv) != 2 or sys.argv[1] not in SUPPORTED:
+        sys.exit(f"Name a release of tests/releases/__init__.py: {', '.join(SUPPORTED)}")
     main(sys.argv[1])

@@ -58,10 +58,9 @@ def keep_release(release: str) -> None:
         for file in (*own_program.glob("*.py"), *own_program.glob("*.yaml")):
             (target / own_program.name).mkdir(exist_ok=True)
             shutil.copy(file, target / own_program.name / file.name)
-        if (files / "warren/setup/new_project/template").is_dir():
-            shutil.copytree(files / "examples/components", target / "components")
-            (target / own_program.name / "Pulumi.dev.yaml").write_text(_OWN_CONFIG, "utf-8")
-            _by_release("new_project", files, target / "project")
+        shutil.copytree(files / "examples/components", target / "components")
+        (target / own_program.name / "Pulumi.dev.yaml").write_text(_OWN_CONFIG, "utf-8")
+        _by_release("new_project", files, target / "project")
         for stack in PLANNED:
             found = describe_in_subprocess(files, stack, release, SALT, registry.address_types())
             _write(target / f"{stack}.json", reduce_description(found))

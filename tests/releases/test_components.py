@@ -6,19 +6,13 @@ import importlib.util
 import re
 import runpy
 import shlex
-import subprocess
 from pathlib import Path
 
 import pytest
-import yaml
 from typer.main import get_command
 
-from tests.releases import COMMITS
 from tests.releases.keeping import KEPT
 from tests.support.example_programs import list_examples, run_example
-from tests.support.new_projects import write_new_project
-from tests.support.paths import ROOT
-from warren import testing
 from warren.cli.app import app
 
 PROGRAMS = [file for folder in sorted(KEPT.glob("*/components")) for file in list_examples(folder)]
@@ -53,20 +47,3 @@ def test_what_a_releases_workflows_call_still_exists(project: Path) -> None:
             options = get_command(app).commands[name].params
             known = {spelling for option in options for spelling in option.opts}
             assert {word.partition("=")[0] for word in words if word.startswith("--")} <= known
-
-
-@pytest.mark.parametrize(("cloud", "module"), [("existing", "clusters.py"), ("aws", "aws.py")])
-def test_the_first_template_of_components_creates_what_todays_does(cloud, module, tmp_path) -> None:
-    project = write_new_project(tmp_path / "shop", cloud)
-    config = yaml.safe_load((project / "Pulumi.prod.yaml").read_text("utf-8"))["config"]
-
-    def list_resources():
-        stack = testing.run_program(project / "__main__.py", config=config)
-        return sorted((item.type, item.name, item.provider) for item in stack.resources)
-
-    today = list_resources()
-    template = f"{COMMITS['0.8.0']}:warren/setup/new_project/template/components"
-    for name, source in {"__main__.py": "__main__.py", "clusters.py": module}.items():
-        released = subprocess.check_output(["git", "show", f"{template}/{source}"], cwd=ROOT)
-        (project / name).write_bytes(released)
-    assert list_resources() == today

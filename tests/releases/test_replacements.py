@@ -13,7 +13,6 @@ import pytest
 from tests.releases import COMMITS
 from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, reduce_description
 from tests.releases.upgrades import STACKS, plan_upgrade
-from tests.support.samples import mark_others_as_soak
 from warren.components.settings.models.clouds import registry
 from warren.plan.comparison.compare import Comparison, compare_descriptions
 from warren.plan.comparison.versions import checkout, describe_in_subprocess
@@ -21,18 +20,6 @@ from warren.plan.comparison.versions import checkout, describe_in_subprocess
 DISPOSABLE = (
     r"\w+ Job .*|\w+ ConfigMap .*-(warden|plugin(-source)?|reconcile|image-check|follower|rollout)"
 )
-
-EXCEPTIONS = {
-    # Operators got a password for each region, and links a key for each link.
-    "0.1.0": (
-        r"removed RandomPassword users-(admin|monitoring)"
-        r"|removed (PrivateKey|CertRequest|LocallySignedCert) links-.*"
-        r"|replaced CertRequest .*-server"
-        # Load balancers on AWS got fixed addresses (docs/upgrading.md).
-        r"|replaced Service (use1|euw1)-amqps"
-    )
-}
-"""What the upgrade from a release did already before this was promised."""
 
 PROGRAMS = sorted(file.parts[-3] for file in KEPT.glob("*/own-program/Pulumi.yaml"))
 EXAMPLES = [
@@ -42,15 +29,14 @@ EXAMPLES = [
 ]
 
 
-def list_destroyed(release: str, upgrade: Comparison) -> list[str]:
+def list_destroyed(upgrade: Comparison) -> list[str]:
     """Returns what an upgrade replaces or deletes, and must not."""
     steps = (
         f"{item.kind} {item.type.rpartition(':')[2]} {item.name}"
         for item in upgrade.differences
         if item.kind in ("removed", "replaced")
     )
-    allowed = "|".join([DISPOSABLE, EXCEPTIONS.get(release, "")])
-    return [step for step in steps if not re.fullmatch(allowed, step)]
+    return [step for step in steps if not re.fullmatch(DISPOSABLE, step)]
 
 
 def compare_with_release(release: str, stack: str, files: list[Path], today: Path) -> Comparison:
@@ -73,16 +59,15 @@ def compare_with_release(release: str, stack: str, files: list[Path], today: Pat
 
 @pytest.mark.parametrize(("release", "stack"), STACKS)
 def test_upgrade_of_a_stack_destroys_only_jobs_and_programs(release: str, stack: str) -> None:
-    assert list_destroyed(release, plan_upgrade(release, stack)) == []
+    assert list_destroyed(plan_upgrade(release, stack)) == []
 
 
-# The programs of 0.3.0 and 0.4.0 take the same steps as that of 0.2.0.
-@pytest.mark.parametrize("release", mark_others_as_soak(PROGRAMS, "0.2.0", "0.5.0", "0.6.0"))
+@pytest.mark.parametrize("release", PROGRAMS)
 def test_upgrade_of_an_own_program_destroys_only_jobs_and_programs(
     release: str, tmp_path: Path
 ) -> None:
     files = list((KEPT / release / "own-program").glob("*.*"))
-    assert list_destroyed(release, compare_with_release(release, "dev", files, tmp_path)) == []
+    assert list_destroyed(compare_with_release(release, "dev", files, tmp_path)) == []
 
 
 @pytest.mark.soak
@@ -91,7 +76,7 @@ def test_upgrade_of_an_example_destroys_only_jobs_and_programs(
     release: str, stack: str, tmp_path: Path
 ) -> None:
     files = [KEPT / release / "stacks" / f"Pulumi.{stack}.yaml"]
-    assert list_destroyed(release, compare_with_release(release, stack, files, tmp_path)) == []
+    assert list_destroyed(compare_with_release(release, stack, files, tmp_path)) == []
 
 
 def test_todays_policies_judge_the_components_of_the_last_release() -> None:

@@ -13,8 +13,9 @@ import pytest
 import yaml
 
 from tests.golden.documents import REWRITE
+from tests.releases import COMMITS
 from tests.releases.keeping import KEPT, OUTPUTS_OF, ROOT
-from tests.releases.upgrades import IN_PLACE, RELEASES, STACKS, describe_upgrade, plan_upgrade
+from tests.releases.upgrades import IN_PLACE, STACKS, describe_upgrade, plan_upgrade
 from tests.support.paths import PROJECT
 from warren.components.settings.models.clouds import registry
 from warren.components.shared import stack_outputs as outputs
@@ -34,9 +35,6 @@ HOLDS = (
     "tls:index/selfSignedCert:SelfSignedCert",
 )
 """What holds messages, or what all clients trust, on every cloud."""
-
-BEFORE_THE_PROMISE = "0.1.0"
-"""Its upgrade may change clouds, and says what (`kept/0.1.0/prod.txt`)."""
 
 FILES = sorted(KEPT.glob("*/stacks/*.yaml"))
 PROGRAMS = sorted(file.parent for file in KEPT.glob("*/own-program/Pulumi.yaml"))
@@ -87,7 +85,7 @@ def test_upgrade_changes_no_default_of_a_cloud_resource(release: str, stack: str
         # An option of the engine, which asks nothing of the cloud.
         and (change.path, change.new) != ("kept when it is deleted", True)
     ]
-    assert not changed or release == BEFORE_THE_PROMISE
+    assert not changed
 
 
 def keys(value: Any, path: str = "") -> set[str]:
@@ -110,7 +108,7 @@ def exported_today() -> dict[str, Any]:
     )
 
 
-@pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.parametrize("release", COMMITS)
 def test_old_outputs_are_readable_and_no_key_is_dropped(release: str) -> None:
     """Commands ask an estate that was not brought up anew, and people's programs ask for the old keys."""
     before = json.loads((KEPT / release / "outputs.json").read_text("utf-8"))
@@ -123,7 +121,7 @@ def test_old_outputs_are_readable_and_no_key_is_dropped(release: str) -> None:
     assert keys(before) <= keys(exported_today())
 
 
-@pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.parametrize("release", COMMITS)
 def test_old_state_loads_and_plans_no_change(release: str, tmp_path: Path) -> None:
     """Passwords among it: a new one would lock applications out."""
     project = tmp_path / "small"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import yaml
 
-from tests.releases import COMMITS
+from tests.releases import SUPPORTED
 from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, read_description, reduce_description
 from warren.components.settings.models.clouds import registry
 from warren.plan.comparison.compare import Comparison, compare_descriptions
@@ -15,8 +15,7 @@ from warren.plan.comparison.description import describe_project
 from warren.plan.comparison.details import format_short_value
 from warren.project.project import Project
 
-RELEASES = list(COMMITS)
-STACKS = [(release, stack) for release in RELEASES for stack in PLANNED]
+STACKS = [(release, stack) for release in SUPPORTED for stack in PLANNED]
 
 IN_PLACE = ("kubernetes:", "random:", "tls:", "pulumi:")
 """Types whose changes are listed only if they are dangerous; of a cloud's, each change is listed."""

@@ -16,6 +16,7 @@ import pytest
 from packaging.requirements import Requirement
 
 from scripts.components.catalog import describe_components
+from tests.releases import BASELINE
 from tests.releases.keeping import KEPT
 from tests.support.example_programs import list_examples
 from tests.support.new_projects import replace_text
@@ -152,7 +153,7 @@ def test_a_new_project_and_one_of_a_release_pass_their_own_tests(wanted, source,
     new.mkdir()
     options = ("--region", "east=kind-east", "--allow", "203.0.113.0/24", "--kubeconfig", "none")
     ran(python, "-m", "warren", "init", *options, cwd=new)
-    for project in (new, shutil.copytree(KEPT / "0.6.0" / "project", tmp_path / "released")):
+    for project in (new, shutil.copytree(KEPT / BASELINE / "project", tmp_path / "released")):
         assert " passed" in ran(python, "-m", "pytest", "-p", "no:cloudcoil", cwd=project)
 
 
@@ -179,11 +180,7 @@ def test_the_wheel_has_the_template_and_puts_itself_into_it(python, wheel, tmp_p
     assert (tmp_path / failover).read_bytes() == (ROOT / failover).read_bytes()
 
 
-def test_a_program_that_imports_components_is_planned(python, tmp_path):
-    program = tmp_path / "program"
-    shutil.copytree(KEPT / "0.2.0" / "own-program", program)
-    made = {step["type"] for step in run_plan(python, program)["steps"]}
-    assert {"warren:region:Region", "orders:worker:Worker"} <= made
+def test_old_import_of_components_gives_todays_module(python, tmp_path):
     ran(python, "-c", SAME_MODULES, cwd=tmp_path)
 
 

@@ -2,13 +2,12 @@
 
 import codecs
 import json
-import runpy
 import shutil
 
 import pytest
-import yaml
 from typer.testing import CliRunner
 
+from tests.releases import BASELINE
 from tests.releases.generated_files import format_released_files
 from tests.releases.keeping import KEPT
 from warren.cli.app import app
@@ -17,16 +16,23 @@ from warren.setup.new_project import workflows
 from warren.setup.new_project.files import build_project_files
 from warren.setup.new_project.requirements import Origin
 
-SHIPPED = build_project_files("existing", Origin(), "")
-PIPELINE = {path: content for path, content in SHIPPED.items() if workflows.is_pipeline_file(path)}
 TEST, UP = "test_stacks.py", ".github/workflows/up.yaml"
+RELEASED = KEPT / BASELINE / "project"
+SHIPPED = {
+    path: content + b"# new\n" if path in (TEST, UP) else content
+    for path, content in build_project_files("existing", Origin(), "").items()
+}
+"""The files of a later release, in which at least two have changed."""
+
+PIPELINE = {path: content for path, content in SHIPPED.items() if workflows.is_pipeline_file(path)}
 
 
 @pytest.fixture
-def project(tmp_path):
-    """A project as 0.6.0 generated it."""
+def project(tmp_path, monkeypatch):
+    """A project as a release generated it."""
+    monkeypatch.setattr(workflows, "build_project_files", lambda *_: SHIPPED)
     ignored = shutil.ignore_patterns("__pycache__")
-    return shutil.copytree(KEPT / "0.6.0" / "project", tmp_path / "project", ignore=ignored)
+    return shutil.copytree(RELEASED, tmp_path / "project", ignore=ignored)
 
 
 def run_command(project, *options):
@@ -95,25 +101,6 @@ def test_second_run_has_nothing_to_do(project):
     assert run_command(project, "--detailed-exitcode")[0] == 0
 
 
-def test_new_test_passes_with_a_queue_that_stopped_every_deployment(project):
-    file = project / "Pulumi.dev.yaml"
-    stack = yaml.safe_load(file.read_text("utf-8"))
-    config = stack["config"]
-    config["warren:regions"]["west"] = {**config["warren:regions"]["east"], "context": "west"}
-    config["warren:dr"] = {"primary": "east", "standby": ["west"]}
-    vhost = next(iter(config["warren:topology"]["vhosts"].values()))
-    vhost["queues"]["local"] = {"regions": ["east"]}
-    file.write_text(yaml.safe_dump(stack), "utf-8")
-
-    def run_own_test():
-        runpy.run_path(str(project / TEST))["test_every_region_gets_the_declared_queues"](file)
-
-    with pytest.raises(AssertionError):
-        run_own_test()
-    run_command(project, "--write")
-    run_own_test()
-
-
 def test_files_with_crlf_and_bom_give_the_same_result(project):
     def convert_files():
         for path, content in select_pipeline(read_files(project)).items():
@@ -143,7 +130,7 @@ def test_edited_workflow_stops_all_writing(project):
 def test_force_keeps_each_edited_version_in_a_copy(project):
     versions = []
     for line in ("# first\n", "# second\n"):
-        shutil.copy(KEPT / "0.6.0" / "project" / UP, project / UP)
+        shutil.copy(RELEASED / UP, project / UP)
         versions.append(append_line(project / UP, line))
         assert run_command(project, "--write", "--force")[0] == 0
     copies = dict(zip([f"{UP}.orig", f"{UP}.orig2"], versions, strict=True))

@@ -10,6 +10,7 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
+from tests.releases import BASELINE
 from tests.releases.keeping import KEPT
 from warren import testing
 from warren.cli.app import app
@@ -96,7 +97,7 @@ def test_own_test_and_policies_pass_after_each_change(cloud, tmp_path, request):
 
 
 def test_a_released_projects_own_test_takes_a_secret_and_still_refuses_plaintext(tmp_path):
-    project, file = KEPT / "0.6.0" / "project", tmp_path / "Pulumi.dev.yaml"
+    project, file = KEPT / BASELINE / "project", tmp_path / "Pulumi.dev.yaml"
     stack = yaml.safe_load((project / file.name).read_text("utf-8"))
     stack["config"]["warren:topology"]["users"] = {
         "shop": {"role": "consumer", "password": "given"}

@@ -1,0 +1,2 @@
+name: small
+runtime: python

@@ -1,7 +1,0 @@
-name: orders
-description: An application that brings its brokers along
-runtime:
-  name: python
-  options:
-    virtualenv: venv
-main: .

@@ -1,2 +1,0 @@
-config:
-  orders:image: worker:1
