@@ -91,13 +91,14 @@ class AuthenticationArgs(TypedDict, total=False):
 
     backends: Required[Sequence[Literal["ldap", "oauth2", "http"]]]
     """RabbitMQ's backends that are asked, in this order, for users that its internal one does not let in.
-    Their keys, such as `auth_ldap.*`, go under `configuration.additional`."""
+    Their keys, such as `auth_ldap.*`, go under `configuration.additional`. LDAP needs
+    `auth_ldap.queries.vhost_access`, and HTTP needs `auth_http.http_method`."""
 
     servers: Required[Sequence[str]]
     """Address ranges (CIDR) of the servers, to which network policies let brokers connect."""
 
     ports: Required[Sequence[int]]
-    """Ports of the servers, such as 636 for LDAP by TLS."""
+    """Ports of the servers. On 636, LDAP uses TLS by default."""
 
     ca: str | None
     """CA certificates (PEM) that the servers are verified with; those of the image by default. Default:
@@ -257,8 +258,9 @@ class ManagementIngressArgs(TypedDict, total=False):
 
     sources_enforced_by: Literal["ingress-nginx", "own"] | None
     """What enforces allowed_sources. ingress-nginx: warren's annotations, which only that controller
-    reads; the default if `nginx` is in the name of the class or of the controller's namespace. own: you
-    have given the ranges to another controller, or to a firewall in front of it. Default: `None`."""
+    reads; the default if `ingress-nginx` is in the name of the class or of the controller's namespace.
+    own: you have given the ranges to another controller, or to a firewall in front of it. An Ingress
+    with neither is refused. Default: `None`."""
 
 
 class AwsStorageArgs(TypedDict, total=False):

@@ -153,7 +153,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         owner = Owner("Estate", name, args.authority)
         opts = identity.extend_options(opts)
         with guard_component(owner, args.context, args.settings, opts) as guarded:
-            refuse_unsafe_stack(args.settings, name if declared_by else None)
+            refuse_unsafe_stack(args.settings, args.context, name if declared_by else None)
             # The policies read a stack file's key from the config.
             is_marked = args.settings.production and declared_by
             super().__init__(ESTATE, name, {"production": True} if is_marked else None, guarded)

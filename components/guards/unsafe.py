@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable
 
 import pulumi
 
+from warren.components.guards.load_balancers import find_replaced_load_balancer
 from warren.components.hold.outage import get_outage
 from warren.components.settings import Settings
 from warren.components.settings.errors import SettingsError, build_settings_error, format_findings
@@ -13,6 +14,7 @@ from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.validation.model import Finding
 from warren.components.shared.argument_names import Wording, use_wording
+from warren.components.shared.context import Context
 
 
 def refuse_unsafe(findings: Iterable[Finding], refuse: Callable[[Iterable[Finding]], None]) -> None:
@@ -32,7 +34,7 @@ def refuse_unsafe(findings: Iterable[Finding], refuse: Callable[[Iterable[Findin
         pulumi.log.warn(f"The failover goes on. The next update will be refused: {error}")
 
 
-def refuse_unsafe_stack(settings: Settings, estate: str | None) -> None:
+def refuse_unsafe_stack(settings: Settings, context: Context, estate: str | None) -> None:
     """Does the same for the `Estate` of this name, or without a name for a stack file."""
 
     def refuse(findings: Iterable[Finding]) -> None:
@@ -42,4 +44,7 @@ def refuse_unsafe_stack(settings: Settings, estate: str | None) -> None:
             raise build_settings_error(f"Pulumi.{pulumi.get_stack()}.yaml", lines)
 
     with use_wording(Wording(None if estate is None else "Estate")):
-        refuse_unsafe(find_unsafe(settings), refuse)
+        findings = list(find_unsafe(settings))
+        for name, region in settings.regions.items():
+            findings += find_replaced_load_balancer(name, region, context.resource_name(name))
+        refuse_unsafe(findings, refuse)

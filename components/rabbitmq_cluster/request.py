@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -14,6 +14,7 @@ from warren.components.failover.failover import Failover
 from warren.components.failover.lost_clusters import mark_if_lost
 from warren.components.failover.member import Member
 from warren.components.guards import Owner
+from warren.components.guards.load_balancers import find_replaced_load_balancer
 from warren.components.guards.sample_values import check_sample_values
 from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.rabbitmq.certificates import CertificateAuthority
@@ -29,6 +30,7 @@ from warren.components.settings import Settings
 from warren.components.settings.keywords.validation import validate_secret_names
 from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.rules.warnings import list_warnings
+from warren.components.settings.validation.model import Finding
 from warren.components.shared.argument_names import use_wording
 from warren.components.shared.internals import get_internals
 from warren.components.shared.providers import find_provider_in_options
@@ -89,7 +91,7 @@ class ClusterRequest:
         needed = dict.fromkeys(self.own_settings.login_secrets, "authentication.secrets lists it")
         self._parser.refuse(validate_secret_names("logins", objects.logins, needed))
         self._parser.refuse(claim_namespace(name, self.own_settings.namespace, self.provider))
-        refuse_unsafe(find_unsafe(self.own_settings), self._parser.refuse_paths)
+        refuse_unsafe(self._find_unsafe(), self._parser.refuse_paths)
 
         self._take_role(opts)
         membership = self.member.membership if self.member else None
@@ -109,6 +111,13 @@ class ClusterRequest:
                 self._parser = self.hosting.parser
                 return self.hosting.parse_settings(for_cloud)
         return settings
+
+    def _find_unsafe(self) -> Iterator[Finding]:
+        yield from find_unsafe(self.own_settings)
+        for name, region in self.own_settings.regions.items():
+            yield from find_replaced_load_balancer(name, region, name)
+        if self.hosting and not self.objects.kubernetes:
+            yield from self.hosting.find_public_load_balancer()
 
     def _take_role(self, opts: pulumi.ResourceOptions | None) -> None:
         if self.objects.failover is None:

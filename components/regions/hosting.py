@@ -20,11 +20,14 @@ from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.clouds.hosted import HostedRegion
 from warren.components.settings.models.clouds.load_balancer import (
+    choose_internal_annotations,
+    choose_region_annotations,
     has_private_address,
+    has_private_load_balancer,
     is_public_load_balancer,
 )
 from warren.components.settings.rules.ranges import list_public_ports
-from warren.components.settings.validation.model import format_warnings
+from warren.components.settings.validation.model import Finding, format_warnings
 from warren.components.shared.argument_names import use_wording
 from warren.components.shared.context import Context
 from warren.components.state.deployed import get_known_state, read_broker_part
@@ -131,6 +134,19 @@ class Hosting:
             site.fixed_annotations = ()
         return site
 
+    def find_public_load_balancer(self) -> Iterator[Finding]:
+        """Reports the cloud's annotation for `internal`, if brokers with only its provider lack it."""
+        service = self._given.broker.service
+        if service.type == "LoadBalancer":
+            annotations = {**service.annotations, **choose_region_annotations(self._given)}
+            cloud, kind = self._host.cloud, service.load_balancer_class
+            for key, value in choose_internal_annotations(annotations, cloud, kind).items():
+                yield (
+                    ("regions", self._region, "broker", "service", "annotations"),
+                    f"ask for an internal load balancer, and {self._host.title} would create a public one; "
+                    f'add "{key}": "{value}"',
+                )
+
     def list_warnings(self) -> Iterator[str]:
         """Yields what would not work for brokers that have only the host's provider."""
         host = self._host
@@ -169,8 +185,8 @@ class Hosting:
 
     def _has_unreserved_address(self) -> bool:
         deployed = read_load_balancer_annotations(self._region)
-        wanted = self._given.broker.service.annotations
-        if deployed is not None and has_private_address(deployed) != has_private_address(wanted):
+        is_private = has_private_load_balancer(self._given)
+        if deployed is not None and has_private_address(deployed) != is_private:
             return False  # the Service is replaced
         reserved = (
             urn

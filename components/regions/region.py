@@ -210,6 +210,7 @@ class RegionResources:
                 volumes_after=cloud.volumes_after,
                 addresses=cloud.addresses,
                 service_annotations=cloud.service_annotations,
+                cloud=spec.cloud,
                 fixed_annotations=cloud.fixed_annotations,
                 load_balancer_ip=cloud.load_balancer_ip,
                 allowed_sources=self.admitted,

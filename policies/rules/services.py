@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from warren.components.settings.models.clouds.load_balancer import find_misspelt_annotations
 from warren.policies.inputs import (
     as_integer,
     as_mappings,
@@ -34,7 +33,6 @@ PUBLIC_PORTS = (5671, _PRIMARY)
 """AMQPS, and the page /primary of a fenced region."""
 
 _NGINX = "nginx.ingress.kubernetes.io"
-_AWS = "service.beta.kubernetes.io/aws-load-balancer"
 
 
 def _check_exposed_ports(resource: RegisteredResource, _: bool) -> Iterator[str]:
@@ -59,22 +57,6 @@ def _check_source_ranges(resource: RegisteredResource, _: bool) -> Iterator[str]
         yield "the load balancer has no source ranges, so it is open to the public internet"
     if public := find_public_ranges(as_strings(ranges)):
         yield f"the load balancer is open to {', '.join(public)}"
-
-
-def _check_internal_annotations(resource: RegisteredResource, _: bool) -> Iterator[str]:
-    if value_at(resource.inputs, "spec.type") != "LoadBalancer":
-        return
-    for given in as_mappings(value_at(resource.inputs, "metadata.annotations")):
-        annotations = {key: str(value) for key, value in given.items()}
-        for key, value in find_misspelt_annotations(annotations):
-            yield f'{key} makes the load balancer internal only with the value "{value}"'
-        if (
-            annotations.get(f"{_AWS}-type") == "nlb"
-            and value_at(resource.inputs, "spec.loadBalancerClass") is None
-            and annotations.get(f"{_AWS}-scheme") == "internal"
-            and annotations.get(f"{_AWS}-internal", "") in ("", "false")
-        ):
-            yield f'the controller in EKS does not read {_AWS}-scheme, but {_AWS}-internal: "true"'
 
 
 def _check_ingress_sources(resource: RegisteredResource, _: bool) -> Iterator[str]:
@@ -183,14 +165,6 @@ RULES = (
         "Set broker.service.allowed_sources to the clients' ranges.",
         ("kubernetes:core/v1:Service",),
         _check_source_ranges,
-    ),
-    Rule(
-        "internal-in-effect",
-        "advisory",
-        "The cloud reads each annotation that asks for an internal load balancer.",
-        "Correct broker.service.annotations, which gives the load balancer another address.",
-        ("kubernetes:core/v1:Service",),
-        _check_internal_annotations,
     ),
     Rule(
         "sources-enforced",

@@ -103,6 +103,8 @@ def serving_ldap_logins(
         "auth_ldap.servers.1": host,
         "auth_ldap.port": port,
         "auth_ldap.user_dn_pattern": f"uid=${{username}},{PEOPLE}",
+        "auth_ldap.use_ssl": "true" if certificate else "false",
+        "auth_ldap.queries.vhost_access": f'{{in_group, "{GROUP}"}}',
     }
     url = f"{'ldaps' if certificate else 'ldap'}://{host}:{port}"
     # With -d it stays in the foreground.

@@ -15,7 +15,7 @@ from warren.components.clouds.clusters.addresses import plan_zonal_subnets
 from warren.components.clouds.clusters.private_address import check_address_in_subnet
 from warren.components.settings.models.clouds.azure import AzureRegion
 from warren.components.settings.models.clouds.azure.facts import AZURE_ADDRESS, AZURE_SUBNET
-from warren.components.settings.models.clouds.load_balancer import has_private_address
+from warren.components.settings.models.clouds.load_balancer import has_private_load_balancer
 from warren.components.shared.inputs import apply_inputs, join_tags
 
 _PREFIX = "service.beta.kubernetes.io/azure"
@@ -57,7 +57,7 @@ def warn_of_address_outside_subnet(region: str, settings: AzureRegion) -> None:
     annotations = settings.broker.service.annotations
     address = annotations.get(AZURE_ADDRESS)
     is_in_own_subnet = settings.has_new_network() and AZURE_SUBNET not in annotations
-    if address and is_in_own_subnet and has_private_address(annotations):
+    if address and is_in_own_subnet and has_private_load_balancer(settings):
 
         def warn(known: str, cidr: str) -> None:
             subnet = plan_zonal_subnets(cidr).private[0]

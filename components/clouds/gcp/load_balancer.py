@@ -14,7 +14,10 @@ from warren.components.clouds.clusters.addresses import plan_regional_subnets
 from warren.components.clouds.clusters.private_address import check_address_in_subnet
 from warren.components.settings.models.clouds.gcp import GcpRegion
 from warren.components.settings.models.clouds.gcp.facts import GCP_ADDRESSES, GCP_SUBNETS
-from warren.components.settings.models.clouds.load_balancer import has_private_address
+from warren.components.settings.models.clouds.load_balancer import (
+    has_private_address,
+    has_private_load_balancer,
+)
 from warren.components.shared.inputs import apply_inputs
 from warren.components.state.deployed import get_known_state, read_broker_part
 from warren.components.state.resources import BROKERS, read_fields, read_property
@@ -46,8 +49,7 @@ def choose_private_address(region: str, settings: GcpRegion) -> pulumi.Input[str
     service = settings.broker.service
     if (
         settings.advertise is None
-        or service.type != "LoadBalancer"
-        or not has_private_address(service.annotations)
+        or not has_private_load_balancer(settings)
         or not settings.has_new_network()
         or any(key in service.annotations for key in GCP_SUBNETS)
     ):

@@ -29,6 +29,7 @@ class BrokerArgs:
         storage_class: the volumes' StorageClass; None for the cluster's default.
         addresses: reserved addresses of the AMQPS load balancer, if any.
         service_annotations: the annotations that the cloud's load balancer needs.
+        cloud: the region's `cloud`, whose annotation makes a load balancer internal.
         fixed_annotations: annotations whose change replaces the Service.
         load_balancer_ip: the address to ask for in the Service's `spec`; None for none.
         allowed_sources: address ranges that may connect by AMQPS.
@@ -64,6 +65,7 @@ class BrokerArgs:
     service_annotations: Mapping[str, pulumi.Input[str]] = field(
         default_factory=dict[str, pulumi.Input[str]]
     )
+    cloud: str = "existing"
     fixed_annotations: Sequence[str] = ()
     load_balancer_ip: pulumi.Input[str | None] = None
     addresses: Sequence[pulumi.Input[str]] = ()

@@ -22,7 +22,7 @@ from warren.components.rabbitmq.broker.names import (
 )
 from warren.components.rabbitmq.broker.preload import render_preload_files
 from warren.components.rabbitmq.broker.wal import wal_conf_keys
-from warren.components.settings.models.broker.authentication import API_BACKENDS
+from warren.components.settings.models.broker.authentication import API_BACKENDS, LDAP_QUERY_TERMS
 from warren.components.settings.models.broker.autoscaling import RECONCILIATION
 from warren.components.settings.models.broker.broker import (
     QUORUM_GROUP_SIZE,
@@ -88,7 +88,10 @@ def render_rabbitmq_conf(
             for protocol in enabled_protocols(broker)
             if protocol.connection_limit_key
         }
+    queries = _select_advanced_queries(broker)
     for key, value in broker.configuration.additional.items():
+        if key in queries:
+            continue
         if key in keys:
             raise ValueError(
                 f"broker.configuration.additional: warren sets '{key}' (to {keys[key]}); use the "
@@ -156,6 +159,7 @@ def _build_conf_keys(
         keys |= _build_protocol_keys(protocol, settings)
     if broker.authentication is not None:
         keys |= broker.authentication.build_conf_keys(f"{CONFIG_DIRECTORY}/{_LOGIN_CA}")
+        keys |= broker.authentication.build_ldap_tls_keys(settings.additional)
     return keys
 
 
@@ -234,7 +238,25 @@ def _build_listener_keys() -> dict[str, str]:
 
 
 def render_advanced_config(broker: Broker, hosts: Sequence[str]) -> str:
-    """Returns the file advanced.config: `broker.client_ca`, and `broker.certificate` for `hosts` (SNI).
+    """Returns the file advanced.config, with what rabbitmq.conf has no keys for; empty if there is none."""
+    entries = _render_listeners(broker, hosts) if hosts or broker.client_ca else []
+    if queries := _select_advanced_queries(broker):
+        terms = ",".join(f"{{{LDAP_QUERY_TERMS[key]},{query}}}" for key, query in queries.items())
+        entries.append(f"{{rabbitmq_auth_backend_ldap,[{terms}]}}")
+    return f"[{',\n '.join(entries)}].\n" if entries else ""
+
+
+def _select_advanced_queries(broker: Broker) -> dict[str, str]:
+    """Returns LDAP's queries as Erlang terms, unless each release of the series has keys for them."""
+    return {
+        key: str(query).strip().removesuffix(".")
+        for key, query in broker.configuration.additional.items()
+        if key in LDAP_QUERY_TERMS and not broker.is_at_least(4, 3)
+    }
+
+
+def _render_listeners(broker: Broker, hosts: Sequence[str]) -> list[str]:
+    """Returns the entries for `broker.client_ca`, and for `broker.certificate` under `hosts` (SNI).
 
     rabbitmq.conf has no key for Erlang's `sni_hosts`. RabbitMQ replaces a listener's options with those of
     this file (`cuttlefish_advanced:overlay/2`), so it repeats the others. A host overrides certificate and
@@ -252,11 +274,10 @@ def render_advanced_config(broker: Broker, hosts: Sequence[str]) -> str:
             listeners.append(
                 (protocol.plugin, "ssl_config", _render_tls_options(keys, protocol.listeners[1]))
             )
-    entries = ",\n ".join(
+    return [
         f"{{{application},[{{{key},[{options},{{sni_hosts,[{by_name}]}}]}}]}}"
         for application, key, options in listeners
-    )
-    return f"[{entries}].\n"
+    ]
 
 
 def _render_tls_options(keys: Mapping[str, str], prefix: str) -> str:
@@ -308,13 +329,10 @@ def render_config_files(
 ) -> Mapping[str, str]:
     """Returns all files of the broker's ConfigMap; `hosts` are the names of `broker.certificate`."""
     ca = None if broker.authentication is None else broker.authentication.ca
+    advanced = render_advanced_config(broker, hosts)
     return {
         **({} if ca is None else {_LOGIN_CA: ca}),
-        **(
-            {"advanced.config": render_advanced_config(broker, hosts)}
-            if hosts or broker.client_ca
-            else {}
-        ),
+        **({"advanced.config": advanced} if advanced else {}),
         "enabled_plugins": render_enabled_plugins(broker, own_plugins),
         "rabbitmq.conf": render_rabbitmq_conf(
             broker, names, cluster_name, fenced=fenced, classic_queues=classic_queues

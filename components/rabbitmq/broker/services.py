@@ -21,8 +21,10 @@ from warren.components.rabbitmq.broker.names import (
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.broker import enabled_protocol_ports as more_ports
 from warren.components.settings.models.clouds.load_balancer import (
+    choose_internal_annotations,
     has_private_address,
     has_same_scheme,
+    is_internal_load_balancer,
     list_internal_address_annotations,
     list_scheme_annotations,
 )
@@ -127,19 +129,38 @@ def create_client_service(
     )
 
 
-def _list_fixed_annotations(name: str, broker: Broker) -> list[str]:
+def _build_annotations(args: BrokerArgs) -> Mapping[str, str]:
+    """Returns the user's annotations, and the cloud's own if those ask for an internal load balancer."""
+    service = args.settings.service
+    if service.type != "LoadBalancer":
+        return service.annotations
+    return service.annotations | choose_internal_annotations(
+        service.annotations, args.cloud, service.load_balancer_class
+    )
+
+
+def _list_fixed_annotations(name: str, args: BrokerArgs) -> list[str]:
     """Returns the annotations that replace the Service on any cloud, whether they come or go.
 
     The controller in EKS makes a load balancer internal or public only when it creates one
     (cloud-provider-aws, `ensureLoadBalancerv2`). The others do so in place, but Pulumi would take the
     Service's former address for the one that it waits for, and links and records would keep that address.
     """
-    if broker.service.type != "LoadBalancer":
+    service = args.settings.service
+    if service.type != "LoadBalancer":
         return []
-    wanted = broker.service.annotations
+    wanted = _build_annotations(args)
     deployed = read_load_balancer_annotations(name)
     # Another spelling of the same scheme must not cost the address.
-    keeps_scheme = deployed is not None and has_same_scheme(deployed, wanted)
+    keeps_scheme = (
+        deployed is not None
+        and has_same_scheme(deployed, wanted)
+        # With only another cloud's annotation, the deployed one is public.
+        and not (
+            is_internal_load_balancer(wanted)
+            and choose_internal_annotations(deployed, args.cloud, service.load_balancer_class)
+        )
+    )
     return [
         *(() if keeps_scheme else list_scheme_annotations()),
         *(list_internal_address_annotations() if has_private_address(wanted) else ()),
@@ -168,7 +189,7 @@ def create_load_balancer_service(
     in with their certificate.
     """
     broker = args.settings
-    fixed = [*args.fixed_annotations, *_list_fixed_annotations(name, broker)]
+    fixed = [*args.fixed_annotations, *_list_fixed_annotations(name, args)]
     opts = opts.merge(build_replacement_options(fixed))
     is_load_balancer = broker.service.type == "LoadBalancer"
     primary = [_build_primary_port(broker.service.primary_node_port)] if args.fenced else []
@@ -181,7 +202,7 @@ def create_load_balancer_service(
             annotations={
                 **await_annotations(broker.service.type),
                 **args.service_annotations,
-                **{key: as_input(value) for key, value in broker.service.annotations.items()},
+                **{key: as_input(value) for key, value in _build_annotations(args).items()},
             },
         ),
         spec=core.v1.ServiceSpecArgs(

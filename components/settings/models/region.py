@@ -25,7 +25,7 @@ from warren.components.settings.values import (
 from warren.components.shared.pending import AcceptsOutput
 
 _OTHER_CONTROLLERS = re.compile(
-    r"traefik|haproxy|contour|kong|istio|cilium|openshift|apisix|gateway|tailscale|\b(alb|gce)\b"
+    r"traefik|haproxy|contour|kong|istio|cilium|openshift|apisix|gateway|tailscale|\b(alb|gce|f5)\b"
 )
 """Matches the usual class names of ingress controllers that ignore ingress-nginx's annotations."""
 
@@ -54,8 +54,9 @@ class ManagementIngress(Model):
     sources_enforced_by: Literal["ingress-nginx", "own"] | None = Field(
         default=None,
         description="What enforces allowed_sources. ingress-nginx: warren's annotations, which only that "
-        "controller reads; the default if `nginx` is in the name of the class or of the controller's "
-        "namespace. own: you have given the ranges to another controller, or to a firewall in front of it.",
+        "controller reads; the default if `ingress-nginx` is in the name of the class or of the controller's "
+        "namespace. own: you have given the ranges to another controller, or to a firewall in front of it. "
+        "An Ingress with neither is refused.",
     )
 
     @property
@@ -70,10 +71,15 @@ class ManagementIngress(Model):
 
     @property
     def enforcer(self) -> str | None:
-        """What enforces `allowed_sources`; None if nothing is known to."""
-        is_nginx = "nginx" in self.ingress_class or (
-            "nginx" in self.controller_namespace
+        """What enforces `allowed_sources`; None if nothing is known to.
+
+        The class `nginx` says nothing, since F5's NGINX Ingress Controller has it too. That controller runs
+        in the namespace `nginx-ingress`, and needs the annotation `nginx.org/ssl-services` for brokers.
+        """
+        is_nginx = (
+            any("ingress-nginx" in name for name in (self.ingress_class, self.controller_namespace))
             and not _OTHER_CONTROLLERS.search(self.ingress_class)
+            and not any(key.startswith(("nginx.org/", "nginx.com/")) for key in self.annotations)
         )
         return self.sources_enforced_by or ("ingress-nginx" if is_nginx else None)
 
@@ -193,7 +199,7 @@ class RegionBase(Model):
         return False
 
     def find_misread_load_balancer(self) -> Iterator[Finding]:
-        """Reports a load balancer that the cloud makes public or internal against its annotations."""
+        """Reports a load balancer that the cloud makes internal although its annotations do not say so."""
         yield from ()
 
     def find_internal_obstacle(self, peer: RegionBase) -> str | None:

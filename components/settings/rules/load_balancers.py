@@ -1,4 +1,4 @@
-"""Rules on the load balancers that links connect to."""
+"""Rules on load balancers: which are internal, and whether links can connect to them."""
 
 from __future__ import annotations
 
@@ -10,8 +10,10 @@ from warren.components.settings.models.broker.annotations import (
 )
 from warren.components.settings.models.clouds.gcp.facts import GCP_ADDRESSES
 from warren.components.settings.models.clouds.load_balancer import (
-    find_misspelt_annotations,
+    choose_internal_annotations,
+    find_unclear_annotations,
     has_private_address,
+    has_private_load_balancer,
 )
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules.private_networks import is_reached_privately
@@ -21,23 +23,53 @@ from warren.components.shared.pending import Pending
 
 
 def list_annotation_warnings(settings: Settings) -> Iterator[str]:
-    """Yields warnings of load balancers that are not as internal as their annotations say."""
+    """Yields warnings of load balancers whose annotations are not read as they are meant."""
     for name, region in settings.regions.items():
         service = region.broker.service
         if service.type != "LoadBalancer":
             continue
         yield from format_warnings(("regions", name), region.find_misread_load_balancer())
-        for key, value in find_misspelt_annotations(service.annotations):
-            yield (
-                f"{name_key('regions', name, 'broker.service.annotations', key)}: makes the load balancer "
-                f'internal only in this spelling: write "{value}"'
-            )
         if _has_ip_address(service.annotations.get(GCP_ADDRESSES, "")):
             yield (
                 f"{name_key('regions', name, 'broker.service.annotations', GCP_ADDRESSES)}: GKE takes the "
                 "name of a reserved Address here, and no IP address; write that name, or remove the "
                 "annotation. Either edit replaces a running internal load balancer, so change a standby "
                 "first (docs/networks.md#make-a-running-region-internal)"
+            )
+
+
+def find_unsafe_load_balancers(settings: Settings) -> Iterator[Finding]:
+    """Reports load balancers that may be meant to be internal and are not, and those that links can't reach
+    once warren has made them internal."""
+    for name, region in settings.regions.items():
+        loc = ("regions", name, "broker", "service", "annotations")
+        if region.broker.service.type == "LoadBalancer":
+            for key, text in find_unclear_annotations(
+                region.broker.service.annotations, region.cloud
+            ):
+                yield (*loc, key), text
+    for name, peers in _list_connecting_regions(settings):
+        region = settings.regions[name]
+        if region.advertise is None and (why := _find_internal_obstacle(settings, name, peers)):
+            yield ("regions", name, "broker", "service", "annotations"), why
+    yield from dict.fromkeys(_find_public_name_servers(settings))
+
+
+def _find_public_name_servers(settings: Settings) -> Iterator[Finding]:
+    """All regions' name servers share their annotations, so one cloud's may be meant for that cloud alone."""
+    annotations = settings.naming.name_server_annotations() if settings.naming else None
+    if not annotations:
+        return
+    loc = ("naming", "service", "annotations")
+    for key, text in find_unclear_annotations(annotations, "existing"):
+        yield (*loc, key), text
+    for name, region in settings.regions.items():
+        kind = region.broker.service.load_balancer_class
+        for key, value in choose_internal_annotations(annotations, region.cloud, kind).items():
+            yield (
+                loc,
+                f"ask for an internal load balancer, and region '{name}' would get a public one; write "
+                f'{key}: "{value}", or that key with "false" to keep it public',
             )
 
 
@@ -62,7 +94,9 @@ def find_unusable_load_balancers(settings: Settings) -> Iterator[Finding]:
                 "certificate; remove it. To show clients a certificate of your own, write "
                 f"{name_key('broker.certificate')}",
             )
-        elif why := _find_internal_obstacle(settings, name, peers):
+        elif has_private_address(service.annotations) and (
+            why := _find_internal_obstacle(settings, name, peers)
+        ):
             yield loc, why
 
 
@@ -86,7 +120,7 @@ def _list_connecting_regions(settings: Settings) -> Iterator[tuple[str, list[str
 
 def _find_internal_obstacle(settings: Settings, name: str, peers: Sequence[str]) -> str | None:
     regions = settings.regions
-    for peer in peers if has_private_address(regions[name].broker.service.annotations) else ():
+    for peer in peers if has_private_load_balancer(regions[name]) else ():
         start = f"make the load balancer internal, and region '{peer}' connects to it, but"
         new = next((key for key in (name, peer) if regions[key].has_new_network()), None)
         if new and regions[name].advertise is None:

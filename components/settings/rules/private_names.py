@@ -4,10 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from warren.components.settings.models.clouds.load_balancer import (
-    find_misspelt_annotations,
-    is_internal_load_balancer,
-)
+from warren.components.settings.models.clouds.load_balancer import is_internal_load_balancer
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules.private_networks import (
@@ -26,14 +23,7 @@ def is_private_stack(settings: Settings) -> bool:
 
 
 def _is_unchecked(region: RegionBase) -> bool:
-    service = region.broker.service
-    is_internal = is_internal_load_balancer(service.annotations)
-    is_misread = any(find_misspelt_annotations(service.annotations)) or any(
-        region.find_misread_load_balancer()
-    )
-    # Releases deploy no checks for such a region, so a failover's update has to move its name.
-    if is_misread and region.advertise is None:
-        return is_internal
+    is_internal = is_internal_load_balancer(region.broker.service.annotations)
     return is_reached_privately(region) and bool(is_internal or read_advertised_address(region))
 
 

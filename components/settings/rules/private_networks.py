@@ -8,7 +8,7 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Collection, Iterator, Sequence
 
-from warren.components.settings.models.clouds.load_balancer import has_private_address
+from warren.components.settings.models.clouds.load_balancer import has_private_load_balancer
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.open_ranges import has_overlap, list_uncovered_ranges
@@ -32,12 +32,7 @@ def is_reached_privately(region: RegionBase) -> bool:
     """Returns whether a region's address is private. An advertised name is taken for the load balancer's."""
     if address := read_advertised_address(region):
         return has_overlap([address], _PRIVATE_RANGES)
-    service = region.broker.service
-    return (
-        service.type == "LoadBalancer"
-        and has_private_address(service.annotations)
-        and not any(region.find_misread_load_balancer())
-    )
+    return has_private_load_balancer(region)
 
 
 def count_private_sources(region: RegionBase, peers: Sequence[RegionBase]) -> int:

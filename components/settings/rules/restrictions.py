@@ -1,12 +1,10 @@
-"""Warnings about restrictions that are written, and that nothing enforces.
-
-They are no errors, since stacks that run have them. The policies refuse an Ingress that is open.
-"""
+"""Rules on restrictions that are missing, or that nothing enforces."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from warren.components.settings.models.broker.authentication import find_open_logins
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.region import ManagementIngress
 from warren.components.settings.models.stack import Settings
@@ -24,10 +22,31 @@ _SECURITY_GROUPS = "service.beta.kubernetes.io/aws-load-balancer-security-groups
 def list_restriction_warnings(settings: Settings) -> Iterator[str]:
     """Yields the warnings about the regions' address ranges."""
     for name, region in settings.regions.items():
-        findings = [*prefix_findings(("broker", "service"), _find_open_service(region.broker))]
+        loc = ("regions", name, "broker", "service")
+        yield from format_warnings(loc, _find_open_service(region.broker))
+
+
+def find_unsafe_logins(settings: Settings) -> Iterator[Finding]:
+    """Reports login backends with an unsafe default, in the common settings if they have that default."""
+
+    def find(broker: Broker) -> list[Finding]:
+        return list(find_open_logins(broker.authentication, broker.configuration.additional))
+
+    common = find(settings.broker)
+    for name, region in settings.regions.items():
+        for finding in find(region.broker):
+            if finding not in common:
+                yield from prefix_findings(("regions", name, "broker"), [finding])
+    in_effect = [item for region in settings.regions.values() for item in find(region.broker)]
+    yield from prefix_findings(("broker",), (item for item in common if item in in_effect))
+
+
+def find_unsafe_ingresses(settings: Settings) -> Iterator[Finding]:
+    """Reports each Ingress of the management UI that admits others than its `allowed_sources`."""
+    for name, region in settings.regions.items():
         if region.management is not None:
-            findings += prefix_findings(("management",), _find_open_ingress(region.management))
-        yield from format_warnings(("regions", name), findings)
+            loc = ("regions", name, "management")
+            yield from prefix_findings(loc, find_open_ingress(region.management))
 
 
 def list_user_warnings(users: Mapping[str, User]) -> Iterator[str]:
@@ -59,13 +78,15 @@ def _find_open_service(broker: Broker) -> Iterator[Finding]:
     )
 
 
-def _find_open_ingress(ingress: ManagementIngress) -> Iterator[Finding]:
+def find_open_ingress(ingress: ManagementIngress) -> Iterator[Finding]:
+    """Reports why an Ingress would admit others than its `allowed_sources`."""
     if ingress.enforcer is None:
         yield (
             "allowed_sources",
             "nothing enforces these ranges: only ingress-nginx reads warren's annotations, and the class "
-            f"is {ingress.ingress_class}. Give the ranges to your controller, and write "
-            "sources_enforced_by: own. If the controller is ingress-nginx, write sources_enforced_by: "
+            f"{ingress.ingress_class} in the namespace {ingress.controller_namespace} may be another "
+            "controller's, such as F5's NGINX Ingress Controller. Give the ranges to your controller, and "
+            "write sources_enforced_by: own. If the controller is ingress-nginx, write sources_enforced_by: "
             "ingress-nginx",
         )
     elif ingress.enforcer == "ingress-nginx":
@@ -78,7 +99,8 @@ def _find_open_ingress(ingress: ManagementIngress) -> Iterator[Finding]:
         if ingress.annotations.get(f"{_NGINX}/satisfy") == "any":
             yield (
                 ("annotations", f"{_NGINX}/satisfy"),
-                "lets clients from outside allowed_sources in if they pass another check; write all",
+                "lets clients from outside allowed_sources in if they pass another check; write all, "
+                "or sources_enforced_by: own",
             )
 
 

@@ -10,9 +10,15 @@ from collections.abc import Callable, Iterable, Iterator
 
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.rules.load_balancers import find_unsafe_load_balancers
+from warren.components.settings.rules.restrictions import find_unsafe_ingresses, find_unsafe_logins
 from warren.components.settings.validation.model import Finding
 
-_RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = ()
+_RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
+    find_unsafe_logins,
+    find_unsafe_ingresses,
+    find_unsafe_load_balancers,
+)
 
 _TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = ()
 

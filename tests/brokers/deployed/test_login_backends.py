@@ -55,13 +55,32 @@ def test_manuals_ldap_example_lets_in_only_its_group_and_not_into_warrens_vhost(
     authority = Authority()
     authority.write_certificate(tmp_path / "slapd", "localhost")
     with serving_ldap_logins(HOST, tmp_path, tmp_path / "slapd") as ldap:
-        address = {"auth_ldap.servers.1": "localhost", "auth_ldap.port": ldap.port}
-        settings["configuration"]["additional"] |= address
-        secrets = dict.fromkeys(settings["authentication"]["secrets"], ldap.password)
-        with run_broker(tmp_path, settings, authority=authority, conf_keys=secrets) as cluster:
+        settings["configuration"]["additional"]["auth_ldap.servers.1"] = "localhost"
+        conf_keys = dict.fromkeys(settings["authentication"]["secrets"], ldap.password)
+        conf_keys["auth_ldap.port"] = ldap.port
+        with run_broker(tmp_path, settings, authority=authority, conf_keys=conf_keys) as cluster:
             assert list_open_vhosts(cluster, ldap.user, ldap.password) == [SHOP]
             assert list_open_vhosts(cluster, NON_MEMBER, ldap.password) == []
             assert "LDAP auth will not work" not in cluster.broker.read_log()
+
+
+@pytest.mark.skipif(not shutil.which("apt-get"), reason="skipped: OpenLDAP comes from apt-get")
+def test_directory_is_verified_without_a_key_that_asks_for_it(tmp_path):
+    Authority().write_certificate(tmp_path / "slapd", "localhost")
+    with serving_ldap_logins(HOST, tmp_path, tmp_path / "slapd") as ldap:
+        settings = {
+            "authentication": describe_logins("ldap"),
+            "configuration": {"additional": ldap.conf_keys | {"auth_ldap.servers.1": "localhost"}},
+        }
+        with run_broker(
+            tmp_path, settings, conf_keys={"auth_ldap.ssl_options.verify": ""}
+        ) as cluster:
+            with pytest.raises(pika.exceptions.ProbableAuthenticationError):
+                connect(cluster, SHOP, ldap.user, ldap.password)
+            cluster.evaluate(
+                "application:set_env(rabbitmq_auth_backend_ldap, ssl_options, [{verify, verify_none}])"
+            )
+            assert list_open_vhosts(cluster, ldap.user, ldap.password) == [SHOP]
 
 
 def test_cache_and_mixed_pairs_are_refused_in_warrens_vhost(tmp_path):

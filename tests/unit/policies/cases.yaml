@@ -105,13 +105,6 @@ sources-named:
     spec.ports: [[{ port: 5671.0, targetPort: amqps }]]
     spec.loadBalancerSourceRanges:
       [[198.51.100.0/24], null, [0.0.0.0/0], [0.0.0.0/1, 128.0.0.0/1], ["2000::/3"]]
-internal-in-effect:
-  kubernetes:core/v1:Service:
-    spec.type: [LoadBalancer]
-    metadata.annotations:
-      - { service.beta.kubernetes.io/aws-load-balancer-type: external, service.beta.kubernetes.io/aws-load-balancer-scheme: internal }
-      - { service.beta.kubernetes.io/aws-load-balancer-type: nlb, service.beta.kubernetes.io/aws-load-balancer-scheme: internal }
-      - { service.beta.kubernetes.io/azure-load-balancer-internal: "True" }
 declarations-in-effect:
   kubernetes:core/v1:Secret:
     stringData:

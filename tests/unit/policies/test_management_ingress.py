@@ -17,7 +17,7 @@ INGRESS = "kubernetes:networking.k8s.io/v1:Ingress"
     [
         ({}, ["sources-enforced"]),
         ({"sources_enforced_by": "own"}, []),
-        ({"ingress_class": "nginx"}, []),
+        ({"ingress_class": "nginx", "controller_namespace": "ingress-nginx"}, []),
         ({"ingress_class": "internal", "controller_namespace": "ingress-nginx"}, []),
         ({"ingress_class": "internal", "sources_enforced_by": "ingress-nginx"}, []),
     ],

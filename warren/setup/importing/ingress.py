@@ -4,6 +4,10 @@ from __future__ import annotations
 
 import copy
 
+from pydantic import ValidationError
+
+from warren.components.settings.models.region import ManagementIngress
+from warren.components.settings.rules.restrictions import find_open_ingress
 from warren.components.settings.validation.open_ranges import is_public
 from warren.components.shared.json_types import JsonObject
 from warren.setup.importing import kubernetes_fields
@@ -90,9 +94,19 @@ def add_ingress_to_regions(management: JsonObject, values: JsonObject, notes: No
                 (*loc, "allowed_sources"),
                 f"open to {', '.join(settings['allowed_sources'])} only; write your operators' ranges",
             )
-        if "nginx" not in str(settings.get("ingress_class", "nginx")):
+        if _is_open(settings):
+            settings["sources_enforced_by"] = "own"
             notes.add_change(
-                (*loc, "ingress_class"),
-                "only ingress-nginx enforces allowed_sources; give the ranges to your controller, configure "
-                "its HTTPS to the brokers, and write sources_enforced_by: own: docs/security.md",
+                (*loc, "sources_enforced_by"),
+                "as before, only your controller's own settings restrict the management UI. Give the "
+                "controller the ranges of allowed_sources, and configure its HTTPS to the brokers: "
+                "docs/security.md",
             )
+
+
+def _is_open(settings: JsonObject) -> bool:
+    """Returns whether nothing enforces `allowed_sources`. The stack's rules report invalid settings."""
+    try:
+        return any(find_open_ingress(ManagementIngress.model_validate(settings)))
+    except ValidationError:
+        return False

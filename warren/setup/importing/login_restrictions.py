@@ -7,6 +7,10 @@ from collections.abc import Iterator
 
 from warren.components.settings.models.broker.authentication import (
     API_BACKENDS,
+    HTTP_METHOD,
+    LDAP_TLS,
+    VHOST_QUERY,
+    find_open_logins,
     lacks_internal_api_backend,
 )
 from warren.components.settings.models.broker.broker import Broker
@@ -17,8 +21,13 @@ from warren.setup.importing.notes import Notes
 from warren.setup.importing.source import ImportSource
 from warren.values import mapping_at
 
-_VHOST_QUERY = "auth_ldap.queries.vhost_access"
 _PAGE = "docs/rabbitmq.md#logins-by-ldap-oauth-2-or-http"
+
+_STOCK_DEFAULTS = {
+    LDAP_TLS: (False, "as on the old brokers, passwords go to the directory without TLS"),
+    HTTP_METHOD: ("get", "as on the old brokers, passwords go in the URL; write post if you can"),
+}
+"""RabbitMQ's defaults that a stack has to spell out, with their notes."""
 
 _UNREAD = re.compile(r"\w*[cC]onfiguration(ExistingSecret|, line \d+)?")
 """What the report calls those parts of a chart's rabbitmq.conf and advanced.config that were not read."""
@@ -35,14 +44,23 @@ def restrict_logins(broker: JsonObject, source: ImportSource, notes: Notes) -> N
         if not (is_listed or (is_of_api and is_configured)):
             continue
         lost = list(dict.fromkeys(_list_lost_settings(name, additional, source, notes)))
-        if name == "ldap" and not lost and _VHOST_QUERY not in additional:
-            if Broker.model_validate(broker).is_at_least(4, 3):
-                _close_directory(broker, notes)
-            else:
-                lost = ["LDAP's queries, for which this RabbitMQ may have no keys"]
+        if name == "ldap" and not lost and VHOST_QUERY not in additional:
+            _close_directory(broker, notes)
         if lost:
             _remove_backend(name, broker, lost, notes)
     _admit_own_users(additional, notes)
+    _write_stock_defaults(broker, notes)
+
+
+def _write_stock_defaults(broker: JsonObject, notes: Notes) -> None:
+    """Keeps working logins as they were, where the old brokers had a default that a stack refuses."""
+    settings = Broker.model_validate(broker)
+    open_logins = find_open_logins(settings.authentication, settings.configuration.additional)
+    missing = {loc[-1] for loc, _ in open_logins}
+    for key, (value, text) in _STOCK_DEFAULTS.items():
+        if key in missing:
+            broker.setdefault("configuration", {}).setdefault("additional", {})[key] = value
+            notes.add_change(("broker", "configuration", "additional", key), text)
 
 
 def _admit_own_users(additional: JsonObject, notes: Notes) -> None:
@@ -88,9 +106,9 @@ def _list_lost_settings(
 def _close_directory(broker: JsonObject, notes: Notes) -> None:
     """Lets no account in: most queries are in an advanced.config, which the import may never have seen."""
     additional = broker.setdefault("configuration", {}).setdefault("additional", {})
-    additional[_VHOST_QUERY] = "{constant, false}"
+    additional[VHOST_QUERY] = "{constant, false}"
     notes.add_change(
-        ("broker", "configuration", "additional", _VHOST_QUERY),
+        ("broker", "configuration", "additional", VHOST_QUERY),
         "lets no account in, since without queries every account of the directory has all rights. Write "
         f"the queries of your advanced.config under auth_ldap.queries, or name a group: {_PAGE}",
     )

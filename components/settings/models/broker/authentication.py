@@ -14,6 +14,21 @@ from warren.components.settings.values import CaCertificates, Cidr
 API_BACKENDS = "http_dispatch.auth_backends."
 """The prefix of the keys of rabbitmq.conf that give the management API backends of its own."""
 
+VHOST_QUERY = "auth_ldap.queries.vhost_access"
+
+LDAP_QUERY_TERMS = {
+    VHOST_QUERY: "vhost_access_query",
+    "auth_ldap.queries.resource_access": "resource_access_query",
+    "auth_ldap.queries.topic_access": "topic_access_query",
+    "auth_ldap.queries.tags": "tag_queries",
+}
+"""The keys of LDAP's queries, and their names in advanced.config, where series before 4.3 get them."""
+
+LDAP_TLS = "auth_ldap.use_ssl"
+HTTP_METHOD = "auth_http.http_method"
+_STARTTLS = "auth_ldap.use_starttls"
+_LDAP_PORT = "auth_ldap.port"
+
 _CA = {
     "ldap": {"auth_ldap.ssl_options.cacertfile": "", "auth_ldap.ssl_options.verify": "verify_peer"},
     "oauth2": {"auth_oauth2.https.cacertfile": "", "auth_oauth2.https.verify": "verify_peer"},
@@ -27,10 +42,8 @@ def lacks_internal_api_backend(additional: Mapping[str, object]) -> bool:
     entries: dict[str, set[str]] = {}
     for key, value in additional.items():
         if key.startswith(API_BACKENDS):
-            name = str(value).removeprefix("rabbit_auth_backend_")
-            asked = additional.get("auth_cache.cached_backend") if name == "cache" else name
             number = key.removeprefix(API_BACKENDS).partition(".")[0]
-            entries.setdefault(number, set()).add(str(asked).removeprefix("rabbit_auth_backend_"))
+            entries.setdefault(number, set()).add(_resolve_backend(value, additional))
     return bool(entries) and {"internal"} not in entries.values()
 
 
@@ -42,6 +55,56 @@ def find_api_backend_warnings(additional: Mapping[str, object]) -> Iterator[Find
             f"no {API_BACKENDS}* is internal, so warren's Jobs and commands can't log in to the management "
             "API; add an entry with the next number and the value internal",
         )
+
+
+def find_open_logins(
+    logins: Authentication | None, additional: Mapping[str, object]
+) -> Iterator[Finding]:
+    """Reports missing keys of rabbitmq.conf whose default lets strangers in or gives passwords away.
+
+    warren can't write the safe value, since it depends on the server, and a wrong one locks everybody out.
+    """
+    loc = ("configuration", "additional")
+    asked = set(_list_asked_backends(logins, additional))
+    names = {name for name, _ in asked}
+    if ("ldap", True) in asked and VHOST_QUERY not in additional:
+        yield (
+            (*loc, VHOST_QUERY),
+            "missing, so every account of the directory would have all rights. Name a group: write "
+            f"""{VHOST_QUERY}: '{{in_group, "cn=mq-users,ou=groups,dc=example,dc=com"}}'. To let every """
+            "account in, write '{constant, true}'",
+        )
+    keys = {*additional, *(logins.build_ldap_tls_keys(additional) if logins else ())}
+    if "ldap" in names and keys.isdisjoint((LDAP_TLS, _STARTTLS)):
+        yield (
+            (*loc, LDAP_TLS),
+            f"missing, so brokers would send passwords to the directory without TLS. Write {LDAP_TLS}: true "
+            f"and {_LDAP_PORT}: 636, or {_STARTTLS}: true with the server's name as "
+            f"auth_ldap.ssl_options.sni. To go without TLS, write {LDAP_TLS}: false",
+        )
+    if "http" in names and HTTP_METHOD not in additional:
+        yield (
+            (*loc, HTTP_METHOD),
+            "missing, so brokers would send passwords in the URL, which servers and proxies log. Write "
+            f"{HTTP_METHOD}: post, or get if your server takes nothing else",
+        )
+
+
+def _list_asked_backends(
+    logins: Authentication | None, additional: Mapping[str, object]
+) -> Iterator[tuple[str, bool]]:
+    """Yields each backend of clients and of the management API, and whether it gives the rights."""
+    yield from ((name, True) for name in (logins.backends if logins else ()))
+    for key, value in additional.items():
+        if key.startswith(API_BACKENDS):
+            yield _resolve_backend(value, additional), not key.endswith(".authn")
+
+
+def _resolve_backend(value: object, additional: Mapping[str, object]) -> str:
+    """Returns the short name of a backend, or of the one behind the cache."""
+    name = str(value).removeprefix("rabbit_auth_backend_")
+    asked = additional.get("auth_cache.cached_backend") if name == "cache" else name
+    return str(asked).removeprefix("rabbit_auth_backend_")
 
 
 def _validate_secret_key(value: str) -> str:
@@ -56,14 +119,16 @@ class Authentication(Model):
     backends: list[Literal["ldap", "oauth2", "http"]] = Field(
         min_length=1,
         description="RabbitMQ's backends that are asked, in this order, for users that its internal one does "
-        "not let in. Their keys, such as `auth_ldap.*`, go under `configuration.additional`.",
+        "not let in. Their keys, such as `auth_ldap.*`, go under `configuration.additional`. LDAP needs "
+        "`auth_ldap.queries.vhost_access`, and HTTP needs `auth_http.http_method`.",
     )
     servers: list[Cidr] = Field(
         min_length=1,
         description="Address ranges (CIDR) of the servers, to which network policies let brokers connect.",
     )
     ports: list[Annotated[int, Field(ge=1, le=65535)]] = Field(
-        min_length=1, description="Ports of the servers, such as 636 for LDAP by TLS."
+        min_length=1,
+        description="Ports of the servers. On 636, LDAP uses TLS by default.",
     )
     ca: CaCertificates | None = Field(
         default=None,
@@ -90,6 +155,19 @@ class Authentication(Model):
             for name in self.backends:
                 conf_keys |= {key: value or ca_file for key, value in _CA[name].items()}
         return conf_keys
+
+    def build_ldap_tls_keys(self, additional: Mapping[str, object]) -> Mapping[str, str]:
+        """Returns the keys that turn LDAP's TLS on, if the server's port is one of LDAPS and no key decides.
+
+        Erlang verifies the server's certificate by default, with the image's CAs unless `ca` is given.
+        """
+        if "ldap" not in self.backends or LDAP_TLS in additional or _STARTTLS in additional:
+            return {}
+        if _LDAP_PORT in additional:
+            # 3269 is that of Active Directory's global catalog.
+            return {LDAP_TLS: "true"} if str(additional[_LDAP_PORT]) in ("636", "3269") else {}
+        has_only_ldaps = 636 in self.ports and 389 not in self.ports
+        return {LDAP_TLS: "true", _LDAP_PORT: "636"} if has_only_ldaps else {}
 
     def find_errors(self) -> Iterator[Finding]:
         for key in ("backends", "secrets"):

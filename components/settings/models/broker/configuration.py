@@ -9,6 +9,7 @@ from typing import Annotated, Literal
 
 from pydantic import AfterValidator, Field
 
+from warren.components.settings.models.broker.authentication import LDAP_QUERY_TERMS
 from warren.components.settings.rabbitmq.images import parse_image_release
 from warren.components.settings.rabbitmq.releases import load_releases, releases_since
 from warren.components.settings.validation.credentials import is_credential
@@ -276,7 +277,7 @@ def _find_unknown_keys(
     later = isinstance(image, Pending) or (parse_image_release(image) or series) > newest.version
     covered = candidates[0].version[:2] == series
     for key in additional:
-        if any(release.find_key(key) for release in candidates):
+        if key in LDAP_QUERY_TERMS or any(release.find_key(key) for release in candidates):
             continue
         names = [
             name

@@ -1,4 +1,4 @@
-"""Whether the program reserves public addresses for the brokers' load balancer.
+"""Whether the brokers' load balancer is internal, and whether the program reserves public addresses for it.
 
 A load balancer's own address is lost with its Service. A reserved one stays when the Service is replaced, so
 links, certificates, records and clients keep working.
@@ -6,11 +6,16 @@ links, certificates, records and clients keep working.
 
 from __future__ import annotations
 
+import difflib
 from collections.abc import Iterator, Mapping
 
 from warren.components.settings.models.broker.service import Service
 from warren.components.settings.models.clouds import registry
+from warren.components.settings.models.region import RegionBase
 from warren.components.shared.pending import Pending
+
+_PUBLIC = ("", "false", "external", "internet-facing")
+"""The values by which the clouds' annotations ask for a public load balancer."""
 
 
 def needs_reserved_address(service: Service) -> bool:
@@ -29,10 +34,7 @@ def is_public_load_balancer(service: Service) -> bool:
 
 
 def is_internal_load_balancer(annotations: Mapping[str, str]) -> bool:
-    """Returns whether annotations ask for an internal load balancer, in any case of letters.
-
-    With a misspelt one, releases reserve no address. Reserving one now would move a running load balancer.
-    """
+    """Returns whether annotations ask any cloud for an internal load balancer, in any case of letters."""
     return any(
         annotations[key].lower() in map(str.lower, values)
         if values
@@ -43,20 +45,111 @@ def is_internal_load_balancer(annotations: Mapping[str, str]) -> bool:
     )
 
 
-def find_misspelt_annotations(annotations: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Yields each annotation that would make a load balancer internal in another spelling, with that one."""
-    for item in _list_facts():
-        for key, values in item.internal.items():
-            given = annotations.get(key, "")
-            if given not in values and given.strip().lower() in map(str.lower, values):
-                yield key, values[0]
+def choose_internal_annotations(
+    annotations: Mapping[str, str], cloud: str, load_balancer_class: str | None
+) -> dict[str, str]:
+    """Returns the annotations that a cloud needs, over the given ones, to make a load balancer as internal
+    as those ask for. The cloud of an existing cluster is not known, so there only spelling is corrected."""
+    own = registry.cloud_facts(cloud).load_balancer
+    if not own.internal:
+        return _respell(annotations, _list_facts())
+    chosen = _respell(annotations, [own])
+    read = {**annotations, **chosen}
+    has_other_controller = load_balancer_class is not None or own.is_private(read) is not None
+    keys = [
+        key for key in own.internal if has_other_controller or key not in own.of_other_controllers
+    ]
+    is_read = is_internal_load_balancer({key: read[key] for key in keys if key in read})
+    if is_internal_load_balancer(read) and not is_read and not _list_public_keys(read, own):
+        chosen[keys[0]] = next(iter(own.internal[keys[0]]), "true")
+    return chosen
+
+
+def choose_region_annotations(region: RegionBase) -> Mapping[str, str]:
+    """Returns what warren writes over the annotations of a region's Service."""
+    service = region.broker.service
+    if service.type != "LoadBalancer":
+        return {}
+    return choose_internal_annotations(
+        service.annotations, region.cloud, service.load_balancer_class
+    )
+
+
+def has_private_load_balancer(region: RegionBase) -> bool:
+    """Returns whether a region's Service is an internal load balancer, with warren's annotations."""
+    service = region.broker.service
+    annotations = {**service.annotations, **choose_region_annotations(region)}
+    return service.type == "LoadBalancer" and has_private_address(annotations)
+
+
+def find_unclear_annotations(
+    annotations: Mapping[str, str], cloud: str
+) -> Iterator[tuple[str, str]]:
+    """Yields each annotation that may mean `internal` and leaves a load balancer public, with the remedy."""
+    lines = {
+        key: f'{key}: "{next(iter(values), "true")}"'
+        for item in _list_facts()
+        for key, values in item.internal.items()
+    }
+    for key, value in annotations.items():
+        if isinstance(value, Pending):
+            continue
+        if key not in lines:
+            if similar := _find_similar_key(key, value, list(lines)):
+                yield (
+                    key,
+                    f"no cloud reads it so, and the load balancer is public; write {lines[similar]}",
+                )
+        elif value.lower() not in _PUBLIC and not is_internal_load_balancer({key: value}):
+            yield (
+                key,
+                f"'{value}' leaves the load balancer public; write {lines[key]}, or remove it",
+            )
+    own = registry.cloud_facts(cloud).load_balancer
+    keys = (own.internal.keys() & annotations.keys()).difference(own.of_other_controllers)
+    is_read = is_internal_load_balancer({key: annotations[key] for key in keys})
+    if is_internal_load_balancer(annotations) and not is_read:
+        for key in _list_public_keys(annotations, own):
+            yield (
+                key,
+                "asks for a public load balancer, and another annotation for an internal one; remove one "
+                "of them",
+            )
+
+
+def _list_public_keys(
+    annotations: Mapping[str, str], facts: registry.LoadBalancerFacts
+) -> list[str]:
+    return [key for key in facts.internal if annotations.get(key, "").lower() in _PUBLIC[1:]]
+
+
+def _find_similar_key(key: str, value: str, known: list[str]) -> str | None:
+    """Keys of one cloud share a long prefix, so the last word or the value has to say `internal` too."""
+    word = key.rpartition("-")[2].lower()
+    is_value = value.lower() == "internal" and word not in ("name", "subnet", "subnets")
+    is_flag = value.lower() == "true" and difflib.get_close_matches(word, ["internal"], cutoff=0.75)
+    similar = difflib.get_close_matches(key, known, n=1, cutoff=0.9) if is_value or is_flag else []
+    return next(iter(similar), None)
+
+
+def _respell(
+    annotations: Mapping[str, str], facts: list[registry.LoadBalancerFacts]
+) -> dict[str, str]:
+    """Returns the right value of each annotation that has it in another case of letters."""
+    return {
+        key: values[0]
+        for item in facts
+        for key, values in item.internal.items()
+        if (given := annotations.get(key, "")) not in values
+        and given.lower() in map(str.lower, values)
+    }
 
 
 def has_private_address(annotations: Mapping[str, str]) -> bool:
     """Returns whether a load balancer is internal, also by the default of the controller that serves it."""
     answers = (item.is_private(annotations) for item in _list_facts())
     answer = next((answer for answer in answers if answer is not None), None)
-    misspelt = dict(find_misspelt_annotations(annotations))
+    misspelt = _respell(annotations, _list_facts())
     read = {key: value for key, value in annotations.items() if key not in misspelt}
     return is_internal_load_balancer(read) if answer is None else answer
 

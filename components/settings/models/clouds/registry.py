@@ -45,7 +45,8 @@ class LoadBalancerFacts:
 
     Attributes:
         internal: those that make it internal, with the values that their controller takes; none stands for
-            any value but `false`.
+            any value but `false`. warren writes the first.
+        of_other_controllers: those in `internal` that the cloud's default controller does not read.
         addresses: those that set its addresses.
         address_sources: those that say where its addresses come from.
         placement: those that move it, while fixed addresses follow it.
@@ -56,6 +57,7 @@ class LoadBalancerFacts:
     """
 
     internal: Mapping[str, Sequence[str]] = field(default_factory=dict[str, Sequence[str]])
+    of_other_controllers: Sequence[str] = ()
     addresses: Sequence[str] = ()
     address_sources: Sequence[str] = ()
     placement: Sequence[str] = ()

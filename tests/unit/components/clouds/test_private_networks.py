@@ -6,7 +6,6 @@ from pulumi_kubernetes import Provider
 
 import warren.components as mq
 from tests.support.cloud_regions import CLOUDS, OPERATORS, region
-from tests.support.outside_links import deploy_by_release
 from tests.unit.components.clouds.private_stacks import (
     APPLICATIONS,
     EAST,
@@ -21,10 +20,8 @@ from tests.unit.components.clouds.private_stacks import (
     describe_stack,
     find_served_region,
 )
-from tests.unit.components.guards import failovers
 from tests.unit.components.guards.updates import Update
 from warren import testing
-from warren.components import aws
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.rules.client_failover import compute_client_failover
@@ -219,39 +216,3 @@ def test_cluster_with_only_public_egress_gets_a_warning(egress, warns, caplog):
 
     testing.run_program(program)
     assert (text in caplog.text) == warns
-
-
-_SCHEME = "service.beta.kubernetes.io/aws-load-balancer-scheme"
-
-
-@pytest.mark.parametrize("value", ["internal", "Internal"])
-def test_load_balancer_that_stays_public_is_not_called_private_and_keeps_its_name_unchecked(value):
-    stack = describe_existing_networks(lambda name: [OPERATORS])
-    stack["broker"]["service"]["annotations"] = {_SCHEME: value}
-    settings = parse(stack)
-    assert "private address" not in str(list_warnings(settings))
-    assert settings.naming.is_moved_by_updates()
-
-
-def test_stack_of_a_release_with_a_misspelt_annotation_fails_over():
-    service = {"annotations": dict.fromkeys(INTERNAL["azure"], "True")}
-    deployed = deploy_by_release(
-        "e981d171", failovers.write_program(failovers.FIRST, service=service)
-    )
-    update = deployed.prepare_next().run(failovers.write_program(failovers.LOST, service=service))
-    assert "west has opened" in update.read_summary()
-    assert 'only in this spelling: write "true"' in str(update.warnings)
-
-
-def test_brokers_with_only_the_provider_of_an_eks_cluster_are_warned_of_an_ignored_scheme(caplog):
-    def program():
-        place = {key: value for key, value in region("aws").items() if key != "cloud"}
-        mq.RabbitMQCluster(
-            "east",
-            allowed_sources=[APPLICATIONS],
-            service={"annotations": {_SCHEME: "internal"}},
-            opts=pulumi.ResourceOptions(provider=aws.Cluster("east", **place).provider),
-        )
-
-    testing.run_program(program)
-    assert f"service.annotations.{_SCHEME}: the controller in EKS does not read it" in caplog.text

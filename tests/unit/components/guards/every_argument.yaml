@@ -29,7 +29,7 @@ prelude: |
   }
   LDAP = {
       "authentication": {"backends": ["ldap"], "secrets": ["auth_ldap.dn_lookup_bind.password"], "ports": [636], "servers": SOURCES},
-      "configuration": {"additional": {"auth_ldap.servers.1": "ldap.example.com"}},
+      "configuration": {"additional": {"auth_ldap.servers.1": "ldap.example.com", "auth_ldap.use_ssl": True, "auth_ldap.queries.vhost_access": "{constant, false}"}},
   }
   login = lambda text: {"auth_ldap.dn_lookup_bind.password": text}
   SLACK = [{"name": "team", "kind": "slack", "channel": "#mq"}]

@@ -57,7 +57,7 @@ stacks:
       certificate: { secret_name: own, names: [mq.example.org] }
       service: { extra_ports: { extra: { port: 9883 } } }
       authentication: { backends: [ldap], servers: [192.0.2.0/28], ports: [636] }
-      configuration: { additional: { auth_ldap.servers.1: ldap.example.com } }
+      configuration: { additional: { auth_ldap.servers.1: ldap.example.com, auth_ldap.use_ssl: true, auth_ldap.queries.vhost_access: "{constant, false}" } }
 
   topology:
     external:

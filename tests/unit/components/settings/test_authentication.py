@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import pulumi
@@ -10,18 +11,22 @@ import pytest
 from tests.support.certificates import CA
 from tests.support.dev_values import collect_errors, dev_with_changes, stack_with_shape
 from tests.support.recorder import Recording, record
+from warren.components import RabbitMQCluster
 from warren.components.program import build
 from warren.components.rabbitmq.broker.configuration import render_config_files, render_secret_conf
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.releases import load_releases
+from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.values import parse_major_minor
 
 BIND = "auth_ldap.dn_lookup_bind.password"
 
 
 LDAP = {"backends": ["ldap"], "servers": ["192.0.2.0/28"], "ports": [636], "ca": CA}
+QUERY = "auth_ldap.queries.vhost_access"
+GROUP = {QUERY: '{in_group, "cn=mq,dc=example"}'}
 
 
 def conf(version: str, **settings: Any) -> dict[str, str]:
@@ -62,7 +67,9 @@ def test_secret_value_is_quoted_and_injection_is_refused() -> None:
 
 
 def stack(**more: Any) -> dict[str, Any]:
-    return dev_with_changes("broker/authentication", {**LDAP, **more})
+    values = dev_with_changes("broker/authentication", {**LDAP, **more})
+    values["broker"].setdefault("configuration", {})["additional"] = GROUP
+    return values
 
 
 def built(config: dict[str, str]) -> Recording:
@@ -73,6 +80,68 @@ def built(config: dict[str, str]) -> Recording:
         build(settings)
 
     return record(program)
+
+
+@pytest.mark.parametrize(
+    ("logins", "additional", "missing"),
+    [
+        (LDAP, {}, QUERY),
+        (LDAP, {"auth_ldap.queries.resource_access": "{constant, true}"}, QUERY),
+        (LDAP, GROUP, None),
+        (LDAP, {QUERY: "{constant, true}"}, None),
+        (LDAP | {"ports": [389]}, GROUP, "auth_ldap.use_ssl"),
+        (LDAP, GROUP | {"auth_ldap.port": 389}, "auth_ldap.use_ssl"),
+        (LDAP | {"ports": [389]}, GROUP | {"auth_ldap.use_ssl": False}, None),
+        (LDAP | {"ports": [389]}, GROUP | {"auth_ldap.use_starttls": True}, None),
+        (None, {"http_dispatch.auth_backends.1": "ldap", "auth_ldap.use_ssl": True}, QUERY),
+        (None, {"http_dispatch.auth_backends.1.authn": "ldap"}, "auth_ldap.use_ssl"),
+        (LDAP | {"backends": ["http"]}, {}, "auth_http.http_method"),
+        (LDAP | {"backends": ["http"]}, {"auth_http.http_method": "get"}, None),
+        (LDAP | {"backends": ["oauth2"]}, {}, None),
+    ],
+)
+def test_backend_whose_default_admits_all_or_leaks_passwords_is_refused(
+    logins: dict[str, Any] | None, additional: dict[str, Any], missing: str | None
+) -> None:
+    values = dev_with_changes("broker/authentication", logins)
+    values["broker"].setdefault("configuration", {})["additional"] = additional
+    settings = parse(values, "dev")
+    paths = [loc for loc, _ in find_unsafe(settings)]
+    assert paths == ([("broker", "configuration", "additional", missing)] if missing else [])
+
+
+def test_cluster_with_ldap_and_no_group_is_refused_with_the_line_to_write() -> None:
+    with pytest.raises(SettingsError, match=rf"Name a group: write {QUERY}: '{{in_group"):
+        record(lambda: RabbitMQCluster("mq", authentication=LDAP, allowed_sources=["10.0.0.0/8"]))
+
+
+@pytest.mark.parametrize(
+    ("additional", "expected"),
+    [
+        ({}, {"use_ssl = true", "port = 636"}),
+        ({"auth_ldap.port": 3269}, {"use_ssl = true", "port = 3269"}),
+        ({"auth_ldap.use_ssl": False}, {"use_ssl = false"}),
+        ({"auth_ldap.use_starttls": True}, {"use_starttls = true"}),
+    ],
+)
+def test_ldap_uses_tls_on_its_port_unless_a_key_decides(
+    additional: dict[str, Any], expected: set[str]
+) -> None:
+    broker = Broker.model_validate(
+        {"authentication": LDAP | {"ca": None}, "configuration": {"additional": additional}}
+    )
+    text = render_config_files(broker, BrokerNames("rabbitmq"), "c")["rabbitmq.conf"]
+    assert set(re.findall(r"auth_ldap\.(.*)", text)) == expected
+
+
+def test_series_without_keys_for_queries_gets_the_group_in_advanced_config() -> None:
+    old = {"image": "rabbitmq:4.0", "version": "4.0", "configuration": {"additional": GROUP}}
+    broker = Broker.model_validate(old | {"authentication": LDAP})
+    files = render_config_files(broker, BrokerNames("rabbitmq"), "c")
+    assert "queries" not in files["rabbitmq.conf"]
+    assert files["advanced.config"] == (
+        f"[{{rabbitmq_auth_backend_ldap,[{{vhost_access_query,{GROUP[QUERY]}}}]}}].\n"
+    )
 
 
 def test_secrets_are_in_a_secret_and_servers_are_reached() -> None:

@@ -129,33 +129,6 @@ def test_an_internal_load_balancer_on_google_needs_global_access_for_another_reg
     assert len(parse(link(annotate(here, INTERNAL["gcp"] | access), there)).links) == 1
 
 
-def test_scheme_that_the_controller_in_eks_ignores_gets_a_warning():
-    scheme = {f"{AWS}scheme": "internal"}
-    text = read_warnings(values({"here": annotate(region("aws"), scheme)}))
-    assert f'creates a public load balancer; write {AWS}internal: "true"' in text
-    for remedy in (INTERNAL["aws"], {f"{AWS}type": "external"}):
-        settings = parse(values({"here": annotate(region("aws"), scheme | remedy)}))
-        assert "does not read it" not in str(list_warnings(settings))
-        assert not settings.regions["here"].reserves_addresses()
-
-
-@pytest.mark.parametrize(
-    ("key", "given", "right"),
-    [
-        (f"{AZURE}load-balancer-internal", "True", "true"),
-        ("networking.gke.io/load-balancer-type", "INTERNAL", "Internal"),
-        (f"{AWS}scheme", "Internal", "internal"),
-    ],
-)
-def test_spelling_that_a_controller_ignores_gets_a_warning(key, given, right):
-    for value, warns in ((given, True), (right, False)):
-        text = read_warnings(values({"here": annotate(EXISTING, {key: value})}))
-        assert (
-            f'{key}: makes the load balancer internal only in this spelling: write "{right}"'
-            in text
-        ) == warns
-
-
 def test_a_misspelt_annotation_gives_a_running_load_balancer_no_other_address():
     here = annotate(region("azure"), {f"{AZURE}load-balancer-internal": "True"})
     assert not parse(values({"here": here})).regions["here"].reserves_addresses()

@@ -6,10 +6,13 @@ from tests.support.changes import copy_with_value
 from tests.support.cloud_regions import errors
 from tests.support.stack_files import read_sample
 from warren.components.settings import parse
+from warren.components.settings.errors import format_findings
+from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.rules.warnings import list_topology_warnings, list_warnings
 from warren.components.topology import LinkDefinitions, build_definitions
 
 NGINX = "nginx.ingress.kubernetes.io"
+ON_NGINX = {"ingress_class": "nginx", "controller_namespace": "ingress-nginx"}
 SECURITY_GROUPS = {"service.beta.kubernetes.io/aws-load-balancer-security-groups": "sg-1"}
 
 
@@ -85,21 +88,25 @@ def test_ranges_of_a_service_that_nothing_enforces_warn(broker, is_open):
 
 
 @pytest.mark.parametrize(
-    ("keys", "warning"),
+    ("keys", "refusal"),
     [
         ({}, "allowed_sources: nothing enforces"),
         ({"controller_namespace": "ingress-nginx"}, "allowed_sources: nothing enforces"),
         ({"sources_enforced_by": "own"}, None),
         ({"ingress_class": "internal", "controller_namespace": "ingress-nginx"}, None),
         (
-            {"ingress_class": "nginx", "annotations": {f"{NGINX}/allowlist-source-range": "::/0"}},
+            ON_NGINX | {"annotations": {f"{NGINX}/allowlist-source-range": "::/0"}},
             "competes with allowed_sources",
         ),
-        ({"ingress_class": "nginx", "annotations": {f"{NGINX}/satisfy": "any"}}, "from outside"),
+        (ON_NGINX | {"annotations": {f"{NGINX}/satisfy": "any"}}, "from outside"),
+        (ON_NGINX, None),
+        (ON_NGINX | {"controller_namespace": "nginx-ingress"}, "such as F5's"),
+        (ON_NGINX | {"annotations": {"nginx.org/ssl-services": "rabbitmq"}}, "such as F5's"),
+        (ON_NGINX | {"controller_namespace": "a", "sources_enforced_by": "ingress-nginx"}, None),
     ],
 )
-def test_ranges_of_an_ingress_that_nothing_enforces_warn(keys, warning):
+def test_ranges_of_an_ingress_that_nothing_enforces_are_refused(keys, refusal):
     values = read_sample("traefik-ingress")
     values["regions"]["east"]["management"] |= keys
-    found = warn_of("regions.east.management", values)
-    assert [warning in text for text in found] == ([True] if warning else [])
+    found = format_findings(find_unsafe(parse(values)))
+    assert [refusal in text for text in found] == ([True] if refusal else [])

@@ -194,6 +194,7 @@ def _read_scheme(annotations: Mapping[str, str]) -> tuple[bool, bool | None]:
 LOAD_BALANCER = LoadBalancerFacts(
     # The cloud controller accepts any value but `false` (cloud-provider-aws, `EnsureLoadBalancer`).
     internal={AWS_INTERNAL: [], AWS_SCHEME: ["internal"]},
+    of_other_controllers=(AWS_SCHEME,),
     addresses=(f"{_LOAD_BALANCER}-eip-allocations",),
     placement=(AWS_SUBNETS,),
     replacing=tuple(

@@ -10,8 +10,6 @@ from pydantic import AfterValidator, BeforeValidator, Field, WithJsonSchema
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
 from warren.components.settings.models.clouds.aws.facts import (
-    AWS_INTERNAL,
-    AWS_SCHEME,
     AWS_SUBNETS,
     EKS,
     REGIONS,
@@ -270,23 +268,6 @@ class AwsRegion(EksSettings, CloudRegion):
                     'service.beta.kubernetes.io/aws-load-balancer-internal: "true" to '
                     f"{name_key('broker.service.annotations')}",
                 )
-
-    def find_misread_load_balancer(self) -> Iterator[Finding]:
-        """The controller in EKS reads only `AWS_INTERNAL` (cloud-provider-aws, `EnsureLoadBalancer`)."""
-        service = self.broker.service
-        annotations = service.annotations
-        if (
-            service.type == "LoadBalancer"
-            and service.load_balancer_class is None
-            and not is_for_load_balancer_controller(annotations)
-            and annotations.get(AWS_SCHEME) == "internal"
-            and annotations.get(AWS_INTERNAL, "") in ("", "false")
-        ):
-            yield (
-                ("broker", "service", "annotations", AWS_SCHEME),
-                "the controller in EKS does not read it, and creates a public load balancer; write "
-                f'{AWS_INTERNAL}: "true"',
-            )
 
     def validate_firewall_rules(self, ranges: int, ports: Sequence[int]) -> Iterator[Finding]:
         """Reports more source ranges than the nodes' security group has rules for."""

@@ -88,7 +88,18 @@ def test_ldap_without_a_query_lets_no_account_in(run_import):
     result = run_import(LDAP)
     assert (list_backends(result), read_keys(result)[QUERY]) == (["ldap"], "{constant, false}")
     assert "lets no account in" in result.text
-    assert list_backends(run_import(LDAP, target=OLD_SERIES)) == []
+    assert read_keys(run_import(LDAP, target=OLD_SERIES))[QUERY] == "{constant, false}"
+
+
+@pytest.mark.parametrize(
+    ("conf", "key", "value"),
+    [
+        ("auth_backends.1 = ldap\nauth_ldap.servers.1 = 192.0.2.1", "auth_ldap.use_ssl", False),
+        ("auth_backends.1 = http", "auth_http.http_method", "get"),
+    ],
+)
+def test_default_that_a_stack_refuses_is_written_out(run_import, conf, key, value):
+    assert read_keys(run_import(conf))[key] == value
 
 
 @pytest.mark.parametrize(
