@@ -827,13 +827,17 @@ class FederationLinkArgs(_FederationLinkArgs, total=False):
     """Delay before a failed link reconnects. Default: `"5s"`."""
 
     message_ttl: str | None
-    """Age at which messages expire in the upstream region while the downstream is unreachable; null keeps
-    them up to max_backlog. Default: `"24h"`."""
+    """Age at which messages that wait for the downstream region are dropped; never by default. Default:
+    `None`."""
 
     max_backlog: str | None
-    """Maximum size of the messages that wait for an unreachable downstream region, for each exchange.
-    Beyond it the oldest are dropped, so that the upstream region's disks do not fill. By default an
-    eighth of the free disk space of its brokers, less with more than four such queues. Default: `None`."""
+    """Maximum size of the messages that wait for the downstream region, for each exchange. By default an
+    eighth of the disk space of the upstream region's brokers, less with more than four such queues.
+    Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
     max_hops: int
     """Maximum number of federation links that a message may cross. 1 prevents loops of links in both
@@ -1507,8 +1511,8 @@ class VhostUpstreamArgs(TypedDict, total=False):
 
     message_ttl: str | None
     """Age at which messages expire in the queue that the other cluster keeps for a federated exchange;
-    null for never. By default 24h if it is external, otherwise never. A deployed external upstream
-    keeps this key, `expires` and `queue_type` as they are. Default: `None`."""
+    never by default. A deployed external upstream keeps this key, `expires` and `queue_type` as they
+    are. Default: `None`."""
 
     queue_type: Literal["classic", "quorum"] | None
     """Type of the queue that the other cluster keeps for a federated exchange. By default quorum if it is
@@ -1971,12 +1975,16 @@ class VhostShovelArgs(TypedDict, total=False):
     Without it, such a shovel gets a warning. Default: `False`."""
 
     message_ttl: str | None
-    """For a copy of an exchange to an external cluster: age at which messages expire while that cluster is
-    unreachable; null keeps them up to max_backlog. Default: `"24h"`."""
+    """For a copy of an exchange to an external cluster: age at which waiting messages are dropped; never
+    by default. Default: `None`."""
 
     max_backlog: str | None
-    """For a copy of an exchange to an external cluster: maximum size of the waiting messages. Beyond it
-    the oldest are dropped. By default that of a link between regions. Default: `None`."""
+    """For a copy of an exchange to an external cluster: maximum size of the waiting messages. By default
+    that of a link between regions. Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
     forward_headers: bool
     """Adds the header x-shovelled. Default: `False`."""
@@ -2041,13 +2049,17 @@ class ShovelLinkArgs(_ShovelLinkArgs, total=False):
     """Delay before a failed shovel reconnects. Default: `"5s"`."""
 
     message_ttl: str | None
-    """For an exchange as the source: age at which messages expire in the upstream region while the
-    downstream is unreachable; null keeps them up to max_backlog. Default: `"24h"`."""
+    """For an exchange as the source: age at which messages that wait for the downstream region are
+    dropped; never by default. Default: `None`."""
 
     max_backlog: str | None
-    """For an exchange as the source: maximum size of the messages that wait for an unreachable downstream
-    region. Beyond it the oldest are dropped. By default an eighth of the free disk space of the
-    upstream region's brokers, less with more than four such queues. Default: `None`."""
+    """For an exchange as the source: maximum size of the messages that wait for the downstream region. By
+    default an eighth of the disk space of the upstream region's brokers, less with more than four such
+    queues. Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
     heartbeat: int
     """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
@@ -3137,13 +3149,17 @@ class FederationLinkKeywords(TypedDict, total=False):
     """Delay before a failed link reconnects. Default: `"5s"`."""
 
     message_ttl: str | None
-    """Age at which messages expire in the upstream region while the downstream is unreachable; null keeps
-    them up to max_backlog. Default: `"24h"`."""
+    """Age at which messages that wait for the downstream region are dropped; never by default. Default:
+    `None`."""
 
     max_backlog: str | None
-    """Maximum size of the messages that wait for an unreachable downstream region, for each exchange.
-    Beyond it the oldest are dropped, so that the upstream region's disks do not fill. By default an
-    eighth of the free disk space of its brokers, less with more than four such queues. Default: `None`."""
+    """Maximum size of the messages that wait for the downstream region, for each exchange. By default an
+    eighth of the disk space of the upstream region's brokers, less with more than four such queues.
+    Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
     max_hops: int
     """Maximum number of federation links that a message may cross. 1 prevents loops of links in both
@@ -3205,13 +3221,17 @@ class ShovelLinkKeywords(TypedDict, total=False):
     """Delay before a failed shovel reconnects. Default: `"5s"`."""
 
     message_ttl: str | None
-    """For an exchange as the source: age at which messages expire in the upstream region while the
-    downstream is unreachable; null keeps them up to max_backlog. Default: `"24h"`."""
+    """For an exchange as the source: age at which messages that wait for the downstream region are
+    dropped; never by default. Default: `None`."""
 
     max_backlog: str | None
-    """For an exchange as the source: maximum size of the messages that wait for an unreachable downstream
-    region. Beyond it the oldest are dropped. By default an eighth of the free disk space of the
-    upstream region's brokers, less with more than four such queues. Default: `None`."""
+    """For an exchange as the source: maximum size of the messages that wait for the downstream region. By
+    default an eighth of the disk space of the upstream region's brokers, less with more than four such
+    queues. Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
     heartbeat: int
     """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.

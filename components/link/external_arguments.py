@@ -29,7 +29,14 @@ _SHOVEL_ENDS = (
     "destination_exchange",
     "destination_routing_key",
 )
-_SHOVEL_OPTIONS = ("prefetch", "reconnect_delay", "shared", "message_ttl", "max_backlog")
+_SHOVEL_OPTIONS = (
+    "prefetch",
+    "reconnect_delay",
+    "shared",
+    "message_ttl",
+    "max_backlog",
+    "overflow",
+)
 _OF_FEDERATION = ("exchanges", "prefetch", "reconnect_delay", "max_hops", "message_ttl")
 _USABLE = {
     "shovel": (*_SHOVEL_ENDS, *_SHOVEL_OPTIONS, "mode"),
@@ -41,9 +48,7 @@ def parse_external_link(
     link: ExternalLink, parser: StackArguments, arguments: Mapping[str, Any]
 ) -> tuple[Settings, list[OutsideLink]]:
     """Returns the settings that the link was validated in, and the link of each of its clusters."""
-    given = {
-        key: value for key, value in arguments.items() if value is not None or key == "message_ttl"
-    }
+    given = {key: value for key, value in arguments.items() if value is not None}
     usable = _USABLE[link.kind]
     text = f"has no effect with an ExternalBroker; remove it. Such a link takes {', '.join(usable)}"
     parser.refuse(

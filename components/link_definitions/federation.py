@@ -183,7 +183,7 @@ def build_upstream_value(link: FederationLink, stack: LinkContext) -> dict[str, 
         # The default deletes the upstream queue with all waiting messages when the link stops.
         "resource-cleanup-mode": "never",
         # No message-ttl: it would be an argument of the queue, and changing it would break the link for good.
-        # `_bound` sets it by a policy instead.
+        # `_define_backlog_policy` sets it instead.
     }
 
 
@@ -239,7 +239,7 @@ def _build_permission(link: FederationLink, stack: LinkContext) -> LinkPermissio
 def _define_backlog_policy(link: FederationLink, stack: LinkContext) -> Definition:
     """Limits the messages that wait for an unreachable region, whatever its link declares."""
     limits = build_backlog_limits(
-        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]
+        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_], link.overflow
     )
     # A disconnected link returns all its unacknowledged messages, and a quorum queue's default limit is 20.
     limits["delivery-limit"] = -1

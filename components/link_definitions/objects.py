@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from warren.components.settings.models.topology.parameters import BacklogOverflow
 from warren.components.settings.values import duration_ms, parse_quantity
 from warren.components.shared.json_types import Definition
 from warren.components.topology.definitions import OWN_PRIORITY, build_names_pattern
@@ -45,15 +46,16 @@ def define_federation_policy(vhost: str, exchange: str, upstream_set: str) -> De
     }
 
 
-def build_backlog_limits(size: str | None, ttl: str | None, default_bytes: int) -> Definition:
-    """Limits the size and age of waiting messages.
+def build_backlog_limits(
+    size: str | None, ttl: str | None, default_bytes: int, overflow: BacklogOverflow
+) -> Definition:
+    """Returns the keys of the policy that limits the size and the age of waiting messages.
 
-    The oldest are dropped. With `reject-publish` the loss of a standby would stop the primary: a message that
-    one of its queues rejects is nacked for the publisher (RabbitMQ, "Queue Length Limit").
+    The topology Job does not lower the size below what waits (`warren_topology_backlogs.erl`).
     """
     limits: Definition = {
         "max-length-bytes": default_bytes if size is None else int(parse_quantity(size)),
-        "overflow": "drop-head",
+        "overflow": overflow,
     }
     if ttl is not None:
         limits["message-ttl"] = duration_ms(ttl)

@@ -46,7 +46,9 @@ def define_outbound_objects(
         bindings = define_outbound_bindings(link.vhost, exchange, queue, vhost)
     else:
         bindings = [define_queue_binding(link.vhost, exchange, queue, key, {})]
-    limits = build_backlog_limits(shovel.max_backlog, shovel.message_ttl, default_bytes)
+    limits = build_backlog_limits(
+        shovel.max_backlog, shovel.message_ttl, default_bytes, shovel.overflow
+    )
     policy = define_queue_policy(link.vhost, queue, re.escape(queue), limits, BACKLOG_PRIORITY)
     return DefinitionAdditions(
         queues=[define_outbound_queue(link.vhost, queue)], bindings=bindings, policies=[policy]

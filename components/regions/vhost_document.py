@@ -10,7 +10,6 @@ from warren.components.rabbitmq.cluster_reference import ClusterFacts
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
-from warren.components.settings.rules.disk_budget import default_backlog_bytes
 from warren.components.topology.definitions import build_definitions
 from warren.components.topology.users import add_builtin_users
 
@@ -36,9 +35,6 @@ def build_vhost_document(
         topology,
         upstreams={},
         cluster_names={region: facts.context.cluster_name(region)},
-        max_backlog_bytes=default_backlog_bytes(
-            {region: describe_region(region, facts)}, [], topology
-        ),
     )
     document = build_definitions(
         topology,

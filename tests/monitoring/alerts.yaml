@@ -300,6 +300,20 @@ alerts:
       quiet: { copy in: 90 } # it is late, and heartbeats come
       says: { "Link east.west:shop:copy has delivered nothing for 5m 45s": "copy in,peer=east" }
       when: [5m]
+  LinkBacklogFilling:
+    - fires: &backlog
+        warren_link_backlog_bytes queue=out: 300
+        warren_link_backlog_limit_bytes queue=out: 1000
+      quiet: { <<: *backlog, warren_link_backlog_bytes queue=out: 200 }
+      says: { Queue out of vhost shop is at 30% of its link's max_backlog: queue=out }
+  LinkBacklogFull:
+    - fires: { <<: *backlog, warren_link_backlog_bytes queue=out: 700x8 900x400 }
+      quiet: { <<: *backlog, warren_link_backlog_bytes queue=out: 700 }
+      says: { Queue out of vhost shop is at 90% of its link's max_backlog: queue=out }
+  LinkBacklogAbandoned:
+    - fires: { warren_link_backlog_bytes queue=out: 300 }
+      quiet: { <<: *backlog, warren_link_backlog_bytes queue=empty: 0 }
+      says: { Queue out of vhost shop holds the backlog of a removed link: queue=out }
   LinkUnfed:
     - fires: { fed: 0 }
       quiet: { fed: 1x20 0x4 1x400 } # the link started again, and laid its bindings

@@ -258,7 +258,7 @@ def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Definition]:
 def _define_upstream_policies(link: CopyLink, stack: LinkContext) -> list[Definition]:
     """Limits the backlog. A gap is reported until the stream would have deleted the message too."""
     waiting = build_backlog_limits(
-        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]
+        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_], "drop-head"
     )
     return [
         define_queue_policy(

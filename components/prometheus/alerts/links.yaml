@@ -116,6 +116,47 @@
     exchange of their own: if only the binding of the application's exchange was deleted, they still arrive, and
     [LinkUnfed](#linkunfed) fires instead.
 
+# These hold for lost regions and for removed links too, whose backlogs wait longest.
+- record: warren:link_backlog_bytes
+  expr: max by (vhost, queue) (warren_link_backlog_bytes{job="warren-warden"})
+
+- record: warren:link_backlog_share
+  expr: warren:link_backlog_bytes / max by (vhost, queue) (warren_link_backlog_limit_bytes{job="warren-warden"})
+
+- alert: LinkBacklogFilling
+  expr: warren:link_backlog_share > 0.25
+  for: 1m
+  severity: warning
+  summary: &backlog >-
+    Queue {{ $labels.queue }} of vhost {{ $labels.vhost }} is at {{ $value | humanizePercentage }} of its link's
+    max_backlog
+  description: >-
+    The link is down or too slow. At max_backlog the exchange's publishers are refused, unless the link has
+    `overflow: drop-head`.
+  remedy: "`warren status` says why the link is behind. If that will last, raise max_backlog, or remove the link."
+  runbook: |
+    The alert also fires for a link to a region in `dr.lost`. See [a full backlog](links.md#a-full-backlog).
+
+- alert: LinkBacklogFull
+  expr: warren:link_backlog_share > 0.8
+  for: 0s
+  severity: critical
+  summary: *backlog
+  description: >-
+    From 100 % on the exchange's publishers are refused, until the backlog is below 80 % again. A link with
+    `overflow: drop-head` drops its oldest messages instead.
+  remedy: Bring the link back, raise its max_backlog, or remove the link. None of these loses a waiting message.
+
+- alert: LinkBacklogAbandoned
+  expr: warren:link_backlog_bytes > 0 unless warren:link_backlog_share
+  for: 5m
+  severity: warning
+  summary: Queue {{ $labels.queue }} of vhost {{ $labels.vhost }} holds the backlog of a removed link
+  description: The queue gets no new messages. Those that it has were never delivered, and take disk space.
+  remedy: Add the link again to deliver the messages, or delete the queue.
+  runbook: |2
+        kubectl --namespace rabbitmq exec rabbitmq-0 -- rabbitmqctl delete_queue --vhost shop 'QUEUE'
+
 - insert: link_bindings
 
 - alert: LinkUnfed

@@ -38,7 +38,16 @@ DELAY = 0.02
 """Seconds each way between regions, so that a moment without a binding lasts for several messages."""
 
 _STATISTICS_MS = 500
-_AGENT_MODULES = ("broker", "cache", "leaked_links", "log", "reasons", "spare_exchanges", "text")
+_AGENT_MODULES = (
+    "backlogs",
+    "broker",
+    "cache",
+    "leaked_links",
+    "log",
+    "reasons",
+    "spare_exchanges",
+    "text",
+)
 
 _RUN_JOB = """
 Client = warren_topology_http:connect(binary_to_list(Url), "admin", <<"admin">>, "/mnt/ca.crt"),

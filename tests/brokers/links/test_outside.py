@@ -215,7 +215,7 @@ def add_and_remove_a_federation(site):
     site.await_running_links(len(RELEASED))
     (name,) = re.findall("leaves the queue '(.+?)'", "\n".join(site.update.warnings))
     queue = site.hosted.get("queues", "/", name)
-    assert queue["arguments"]["x-message-ttl"] == 86_400_000
+    assert "x-message-ttl" not in queue["arguments"]
     assert queue["type"] == "quorum"
 
 

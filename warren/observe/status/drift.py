@@ -13,6 +13,7 @@ everything else.
 from __future__ import annotations
 
 import json
+import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -118,6 +119,9 @@ LOCKED_OUT = Drift(
     "it does not exist or has another password, so other differences cannot be read",
 )
 
+_BACKLOG_POLICY = re.compile(r"warren\.(backlog\.|tee\.[^.]+\.shovel:)")
+_BACKLOG_LIMIT = "max-length-bytes"
+
 _SHOWN = 80
 """Characters of a value that are shown."""
 
@@ -168,6 +172,7 @@ def find_drift(declared: Document, live: Document) -> list[Drift]:
         live: the exported definitions; objects that an export omits may be added.
     """
     declared, live = _drop_message_ttl(_drop_agent_limits(declared)), _drop_message_ttl(live)
+    declared = _adopt_backlog_limits(declared, live)
     gone_vhosts = _find_missing_names(VHOSTS, declared, live)
     gone_users = _find_missing_names(USERS, declared, live)
     left = transient.find_absent_transients(declared, live)
@@ -252,6 +257,24 @@ def _drop_message_ttl(document: Document) -> Document:
         return {**item, "value": {key: known[key] for key in known if key != "message-ttl"}}
 
     return {**document, "parameters": [without(item) for item in document.get("parameters") or ()]}
+
+
+def _adopt_backlog_limits(declared: Document, live: Document) -> Document:
+    """Returns the declared document with the higher limits that the topology job has left to links'
+    backlogs (`warren_topology_backlogs.erl`)."""
+    limits = {
+        (item["vhost"], item["name"]): item["definition"].get(_BACKLOG_LIMIT, 0)
+        for item in live.get("policies") or ()
+        if _BACKLOG_POLICY.match(item["name"])
+    }
+
+    def adopt(item: JsonMapping) -> JsonMapping:
+        limit = limits.get((item["vhost"], item["name"]))
+        if limit is None or limit <= item["definition"].get(_BACKLOG_LIMIT, limit):
+            return item
+        return {**item, "definition": {**item["definition"], _BACKLOG_LIMIT: limit}}
+
+    return {**declared, "policies": [adopt(item) for item in declared.get("policies") or ()]}
 
 
 def _is_self_deleting(kind: _Section, item: JsonMapping) -> bool:

@@ -203,11 +203,6 @@ def _convert_upstream(
     value: JsonObject, loc: Loc, clusters: ExternalClusters, notes: Notes
 ) -> JsonObject:
     endpoint = convert_uris(value.pop("uri", None), loc, clusters, notes)
-    if endpoint.external is not None and "message-ttl" not in value:
-        notes.add_change(
-            loc,
-            "messages of an exchange now wait at most 24h for the link; write message_ttl: null for no limit",
-        )
     return {
         **_endpoint_settings(endpoint, str(loc[2]), loc),
         **_pop_settings(value, _UPSTREAM_SETTINGS),

@@ -13,6 +13,10 @@ from warren.components.settings.models.topology.exchanges import (
     find_exchange,
     match_exchanges,
 )
+from warren.components.settings.models.topology.parameters import (
+    OVERFLOW_DESCRIPTION,
+    BacklogOverflow,
+)
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import MAX_NAME_BYTES, Bytes, Regex
@@ -47,17 +51,16 @@ class FederationLink(LinkBase):
         default="5s", description="Delay before a failed link reconnects."
     )
     message_ttl: Ttl | None = Field(
-        default="24h",
-        description="Age at which messages expire in the upstream region while the downstream is "
-        "unreachable; null keeps them up to max_backlog.",
+        default=None,
+        description="Age at which messages that wait for the downstream are dropped; never by default.",
     )
     max_backlog: Bytes | None = Field(
         default=None,
-        description="Maximum size of the messages that wait for an unreachable downstream region, for each "
-        "exchange. Beyond it the oldest are dropped, so that the upstream region's disks do "
-        "not fill. By default an eighth of the free disk space of its brokers, less with more "
-        "than four such queues.",
+        description="Maximum size of the messages that wait for the downstream region, for each exchange. By "
+        "default an eighth of the disk space of the upstream region's brokers, less with more than four "
+        "such queues.",
     )
+    overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
     # RabbitMQ takes more, but a message crosses fewer links than there are regions.
     max_hops: Annotated[int, Field(ge=1, le=16)] = Field(
         default=1,

@@ -48,10 +48,10 @@ class LinkKind:
     declared_prefixes: tuple[str, ...] = ()
     readable_prefixes: tuple[str, ...] = ()
     removal_consequence: str = (
-        "{to} gets no new messages from {source}. Undelivered messages stay in {source} for a day, "
+        "{to} gets no new messages from {source}. Undelivered messages stay in {source}, "
         "and are delivered if you add the link again."
     )
-    removal_summary: str = "undelivered messages stay upstream for a day"
+    removal_summary: str = "undelivered messages stay upstream"
 
 
 DEFAULT = "federation"
@@ -88,12 +88,6 @@ _KINDS = (
         transports=(SHOVEL,),
         declared_prefixes=("warren.tee.",),
         readable_prefixes=("warren.tee.",),
-        removal_consequence=(
-            "{to} gets no more messages from {source}. Messages in a source queue stay there. "
-            "Undelivered messages of a copied exchange stay for a day, and are delivered if you "
-            "add the shovel again."
-        ),
-        removal_summary="undelivered messages stay upstream; of a copied exchange, for a day",
     ),
 )
 

@@ -19,6 +19,10 @@ from warren.components.settings.models.topology.exchanges import (
     DISTRIBUTING_EXCHANGE_TYPES,
     find_exchange,
 )
+from warren.components.settings.models.topology.parameters import (
+    OVERFLOW_DESCRIPTION,
+    BacklogOverflow,
+)
 from warren.components.settings.models.topology.routing import bindings_from
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.validation.model import Finding, Model
@@ -113,17 +117,17 @@ class ShovelLink(LinkBase):
         default="5s", description="Delay before a failed shovel reconnects."
     )
     message_ttl: Ttl | None = Field(
-        default="24h",
-        description="For an exchange as the source: age at which messages expire in the upstream region "
-        "while the downstream is unreachable; null keeps them up to max_backlog.",
+        default=None,
+        description="For an exchange as the source: age at which messages that wait for the downstream "
+        "region are dropped; never by default.",
     )
     max_backlog: Bytes | None = Field(
         default=None,
-        description="For an exchange as the source: maximum size of the messages that wait for an "
-        "unreachable downstream region. Beyond it the oldest are dropped. By default an eighth "
-        "of the free disk space of the upstream region's brokers, less with more than four "
-        "such queues.",
+        description="For an exchange as the source: maximum size of the messages that wait for the "
+        "downstream region. By default an eighth of the disk space of the upstream region's brokers, less "
+        "with more than four such queues.",
     )
+    overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
     # RabbitMQ takes up to 65535. Below 5 a slow network ends links; above 600 a lost one goes unnoticed for
     # over 20 minutes.
     heartbeat: Annotated[int, Field(ge=5, le=600)] = Field(

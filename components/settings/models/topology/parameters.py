@@ -65,6 +65,14 @@ def _validate_message_ttl(value: str) -> str:
 Lifetime = Annotated[Duration, AfterValidator(_require_time), AfterValidator(_validate_message_ttl)]
 """How long a link's queue or its messages stay."""
 
+BacklogOverflow = Literal["reject-publish", "drop-head"]
+"""What a link's full outbound queue does."""
+
+OVERFLOW_DESCRIPTION = (
+    "What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches "
+    "up; drop-head drops the oldest waiting messages."
+)
+
 _ReconnectDelay = Annotated[Seconds, AfterValidator(_require_delay)]
 
 
@@ -163,15 +171,16 @@ class VhostShovel(_Follower):
         "cluster. Without it, such a shovel gets a warning.",
     )
     message_ttl: Lifetime | None = Field(
-        default="24h",
-        description="For a copy of an exchange to an external cluster: age at which messages expire while "
-        "that cluster is unreachable; null keeps them up to max_backlog.",
+        default=None,
+        description="For a copy of an exchange to an external cluster: age at which waiting messages are "
+        "dropped; never by default.",
     )
     max_backlog: Bytes | None = Field(
         default=None,
         description="For a copy of an exchange to an external cluster: maximum size of the waiting "
-        "messages. Beyond it the oldest are dropped. By default that of a link between regions.",
+        "messages. By default that of a link between regions.",
     )
+    overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
     forward_headers: bool = Field(default=False, description="Adds the header x-shovelled.")
     timestamp_header: bool = Field(
         default=False, description="Adds the header x-shovelled-timestamp."
@@ -202,7 +211,7 @@ class VhostShovel(_Follower):
         for key in AMQP_1_0_SECTIONS:
             if getattr(self, key) and not target.address:
                 yield key, "only for a destination with address; write publish_properties"
-        for key in ("message_ttl", "max_backlog"):
+        for key in ("message_ttl", "max_backlog", "overflow"):
             if key in self.model_fields_set and getattr(self, key) and not self.has_outbound_queue:
                 yield (
                     key,
@@ -280,8 +289,8 @@ class VhostUpstream(_Follower):
     message_ttl: Annotated[Duration, AfterValidator(_validate_message_ttl)] | None = Field(
         default=None,
         description="Age at which messages expire in the queue that the other cluster keeps for a federated "
-        "exchange; null for never. By default 24h if it is external, otherwise never. A deployed external "
-        "upstream keeps this key, `expires` and `queue_type` as they are.",
+        "exchange; never by default. A deployed external upstream keeps this key, `expires` and `queue_type` "
+        "as they are.",
     )
     queue_type: Literal["classic", "quorum"] | None = Field(
         default=None,
@@ -309,6 +318,6 @@ class VhostUpstream(_Follower):
 
     def with_link_defaults(self) -> Self:
         """Returns an external upstream with the defaults of a federation between regions."""
-        defaults = {"message_ttl": "24h", "queue_type": "quorum"} if self.is_outside_link else {}
+        defaults = {"queue_type": "quorum"} if self.is_outside_link else {}
         unset = {key: value for key, value in defaults.items() if key not in self.model_fields_set}
         return self.model_copy(update=unset)

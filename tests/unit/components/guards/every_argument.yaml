@@ -161,6 +161,7 @@ FederationLink:
       - reconnect_delay="9s" -> Job link-west
       - message_ttl="2h" -> Job link-east
       - max_backlog="100Mi" -> Job link-east
+      - overflow="drop-head" -> Job link-east
       - heartbeat=19 -> Job link-west
     - exchanges="^events$" -> Job link-west
     - max_hops=2 -> Job link-west

@@ -33,6 +33,8 @@ MOVE = send(source_queue="work", destination_queue="inbox")
 MIRROR = {"source_exchange": "orders", "destination_exchange": "orders"}
 LOOP = {"out": send(**MIRROR), "in": fetch(**MIRROR)}
 BOTH = {"out": COPY, "in": federate()}
+DEFAULT_BACKLOG_BYTES = (20 * 2**30 - 2 * 10**9) // 8
+"""An eighth of the default disk above its `disk_free_limit`."""
 PAIR = {"primary": "east", "standby": ["west"]}
 
 
@@ -181,14 +183,15 @@ def test_the_defaults_are_those_of_links_between_regions(form):
         "prefetch": {upstream["prefetch-count"], shovel["src-prefetch-count"]},
         "ack_mode": {value["ack-mode"] for value in (upstream, shovel)},
         "reconnect_delay": {f"{value['reconnect-delay']}s" for value in (upstream, shovel)},
-        "message_ttl": {f"{value['message-ttl'] / 3_600_000:g}h" for value in (upstream, limits)},
+        "message_ttl": {value.get("message-ttl") for value in (upstream, limits)},
+        "overflow": {limits["overflow"]},
         "max_hops": {upstream["max-hops"]},
     }
     fields = FederationLink.model_fields | ShovelLink.model_fields
     others = {"kind", "vhost", "shared", "max_backlog", *DEFAULTS_THAT_CANNOT_APPLY}
     optional = {key for key, field in fields.items() if not field.is_required()}
     assert found == {key: {fields[key].default} for key in optional - others}
-    assert limits["max-length-bytes"] == policies["warren.unfetched"]["max-length-bytes"]
+    assert limits["max-length-bytes"] == DEFAULT_BACKLOG_BYTES
     assert (upstream["queue-type"], upstream["resource-cleanup-mode"]) == ("quorum", "never")
 
 
@@ -230,7 +233,9 @@ def test_a_copy_of_a_direct_exchange_has_its_keys_and_a_replicated_backlog(form)
 @in_both_forms
 def test_a_deployed_federation_keeps_the_arguments_of_its_queue(form):
     first = write_program(form, {"in": federate(message_ttl=None, expires="7d")}, remote="tenant")
-    second = write_program(form, {"in": federate(expires="168h")}, remote="tenant")
+    second = write_program(
+        form, {"in": federate(message_ttl="1h", expires="168h")}, remote="tenant"
+    )
     upstream = find_parameter(deploy(first, second), "in")["value"]
     assert (upstream.get("message-ttl"), upstream["expires"]) == (None, 604_800_000)
     (warning,) = list_warnings(deploy(first, second), "broker outside")

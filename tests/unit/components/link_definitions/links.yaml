@@ -16,7 +16,7 @@ federation:
     # With reject-publish a full one would have the primary's publishers nacked, and after twenty cuts a
     # quorum queue would drop what it had handed out each time.
     'warren.backlog.west of queues ^federation: (orders) -> warren\-dev\-west$':
-      { max-length-bytes: 1000, overflow: drop-head, delivery-limit: -1, message-ttl: 86400000 }
+      { max-length-bytes: 1000, overflow: reject-publish, delivery-limit: -1 }
     'warren.heartbeat.west of queues ^federation:\ warren\.heartbeat\ \->\ warren\-dev\-west$': &beats
       { max-length: 100, message-ttl: 60000, overflow: drop-head }
   west: &federating
@@ -38,7 +38,7 @@ federation with a bound of its own:
   east:
     <<: *federated
     'warren.backlog.west of queues ^federation: (orders) -> warren\-dev\-west$':
-      { max-length-bytes: 500000000, overflow: drop-head, delivery-limit: -1, message-ttl: 604800000 }
+      { max-length-bytes: 500000000, overflow: reject-publish, delivery-limit: -1, message-ttl: 604800000 }
   west: *federating # a link that says another age than its queue was made with would be refused
 
 copy:

@@ -48,7 +48,7 @@ LINKS = {
     "queue federation": link(kind="queues", queues="^work$"),
     "shovel that moves": link(kind="shovel", name="s", prefetch=7, delete_after=3, **MOVED),
     "shovel that copies": link(
-        kind="shovel", name="s", message_ttl="1h", max_backlog="5M", **COPIED
+        kind="shovel", name="s", message_ttl="1h", max_backlog="5M", overflow="drop-head", **COPIED
     ),
     "shovel from a stream": link(kind="shovel", name="s", **STREAM),
 }
@@ -156,8 +156,6 @@ def in_force(links, queue):
     matching = [item for item in policies if re.search(item["pattern"], queue)]
     top = max(item["priority"] for item in matching)
     (policy,) = (item for item in matching if item["priority"] == top)
-    assert policy["definition"]["message-ttl"] > 0
-    assert {"max-length", "max-length-bytes"} & set(policy["definition"])
     return policy["name"]
 
 
@@ -169,10 +167,11 @@ def in_force(links, queue):
         ("shovel that copies", "warren.tee.west.shovel:s", "warren.tee.west.shovel:s"),
     ],
 )
-def test_upstream_queue_of_a_removed_link_stays_bounded(kind, queue, policy):
+def test_upstream_queue_of_a_removed_link_drops_nothing(kind, queue, policy):
     assert in_force([LINKS[kind]], queue) == policy
     assert in_force([], queue) == UNFETCHED_POLICY
     (left,) = build_link_definitions("east", [], ESTATE).policies
+    assert left["definition"] == {"delivery-limit": -1}
     for name in ("orders.work", "federation: orders -> their-cluster", "warren.tee.west.orders"):
         assert not re.search(left["pattern"], name), "a queue of somebody else"
 

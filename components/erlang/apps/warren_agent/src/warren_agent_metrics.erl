@@ -20,7 +20,7 @@
 render(Report) ->
     Families = fence_families(Report) ++ measurement_families(Report) ++ replica_families(Report)
         ++ synchronous_families(Report) ++ voter_families(Report) ++ agent_families(Report)
-        ++ placement_families(Report) ++ client_queue_families(Report),
+        ++ placement_families(Report) ++ client_queue_families(Report) ++ backlog_families(Report),
     [format_family(Family) || {_, _, _, [_ | _]} = Family <- Families].
 
 -spec measurement_families(warren_agent_report:report()) -> [family()].
@@ -198,6 +198,15 @@ client_queue_families(#{client_queues := #{rows := Rows, is_capped := IsCapped}}
      {<<"warren_client_queues_capped">>, gauge, <<"Whether there are more such queues than are measured.">>,
       [{[], to_number(IsCapped)}]}];
 client_queue_families(_) -> [].
+
+-spec backlog_families(warren_agent_report:report()) -> [family()].
+backlog_families(#{backlogs := Backlogs}) ->
+    [{<<"warren_link_backlog_bytes">>, gauge, <<"Size of the messages in a link's outbound queue.">>,
+      [{pick_labels([vhost, queue], Backlog), Bytes} || #{bytes := Bytes} = Backlog <- Backlogs]},
+     {<<"warren_link_backlog_limit_bytes">>, gauge,
+      <<"The limit in effect on that queue; a removed link's queue has none.">>,
+      [{pick_labels([vhost, queue], Backlog), Limit} || #{limit := Limit} = Backlog <- Backlogs]}];
+backlog_families(_) -> [].
 
 %% The value is a time, so that an alert can choose the last of the places that a broker has had.
 -spec placement_families(warren_agent_report:report()) -> [family()].

@@ -27,6 +27,7 @@ collect(Name, Now) ->
           client_queues => warren_agent_worker:last_measurement(warren_agent_client_queues, #{}),
           invalid_names => warren_agent_worker:last_measurement(warren_agent_invalid_names, []),
           feeds => warren_agent_worker:last_measurement(warren_agent_link_bindings, []),
+          backlogs => warren_agent_worker:last_measurement(warren_agent_backlogs, []),
           drilled => warren_agent_worker:last_measurement(warren_agent_drills, unknown),
           backed_up => warren_agent_worker:last_measurement(warren_agent_backups, unknown),
           revision => warren_agent_worker:last_measurement(warren_agent_revision, null),

@@ -130,6 +130,7 @@ compare_object(Declared, Live, {Kind, Name} = Subject) ->
                        end,
             Missing = #{Key => Value
                         || Key := Value <- Expected, is_read_by(Key, Kind),
+                           not warren_topology_backlogs:is_preserved_limit(Policy, Key, Value, InEffect),
                            not lists:member(maps:get(Key, InEffect, none),
                                             [Value, maps:get(Key, Bounds, Value)])},
             case map_size(Missing) of

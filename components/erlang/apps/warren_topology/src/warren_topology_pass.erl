@@ -34,7 +34,8 @@ run(Client, Declared, Before, #{remember := Remember, list_abandoned := ListAban
                   warren_topology_document:list_replaced_templates(Before, Declared)),
     New = warren_topology_upstreams:list_new(Client, Declared),
     Unfinished = warren_topology_document:drop_finished_shovels(Declared, Before),
-    Wanted = warren_topology_upstreams:preserve_expiries(Client, Unfinished),
+    Wanted = warren_topology_backlogs:preserve_room(
+               Client, warren_topology_upstreams:preserve_expiries(Client, Unfinished)),
     Early = warren_topology_pruning:early_removals(Plan),
     Narrowed = warren_topology_narrowed:record_users(Client, Wanted, Earlier -- Now, Early),
     import_if_any(Client, warren_topology_fenced_users:preserve_limits(Client, Wanted)),

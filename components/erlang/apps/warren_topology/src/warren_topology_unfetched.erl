@@ -2,8 +2,7 @@
 %%
 %% A federation link creates a queue in its upstream region, and an exchange that leads to it. Both outlive
 %% the link (resource-cleanup-mode: never), and the queue would fill for ever. So this module deletes the
-%% exchange. The messages in the queue expire after a day, in which the link may come back; then the queue is
-%% deleted too.
+%% exchange. The messages stay, since the link may come back. The queue is deleted once it is empty.
 -module(warren_topology_unfetched).
 
 -export([remove/3, list_patterns/1, list_abandoned/3, select_abandoned/3]).
@@ -79,8 +78,8 @@ remove_if_empty(Client, {Vhost, Name}) ->
                          Queue, warren_topology_emptiness:read_log_end(Client, Path)) of
                 {kept, Why} ->
                     warren_topology_log:note(
-                      "KEPT queue ~ts in vhost ~ts, of a link that is no longer declared: ~ts. Messages stay "
-                      "for a day, and go on if the link comes back. Nothing is added. "
+                      "KEPT queue ~ts in vhost ~ts, of a link that is no longer declared: ~ts. Messages stay, "
+                      "and go on if the link comes back. Nothing is added. "
                       "When nobody needs them: rabbitmqctl --vhost ~ts delete_queue ~ts",
                       [Name, Vhost, Why, warren_topology_log:shell_quote(Vhost),
                        warren_topology_log:shell_quote(Name)]),

@@ -244,6 +244,24 @@ def test_the_declared_message_ttl_of_an_upstream_is_no_drift() -> None:
     assert find_drift(wanted, {**held(declared()), "parameters": [upstream]}) == []
 
 
+@pytest.mark.parametrize(
+    ("name", "limit", "count"),
+    [
+        ("warren.backlog.west", 2000, 0),
+        ("warren.tee.west.shovel:audit", 2000, 0),
+        ("warren.backlog.west", 500, 1),
+        ("warren.queue.orders", 2000, 1),
+    ],
+)
+def test_only_the_higher_limit_of_a_backlog_is_no_drift(name: str, limit: int, count: int) -> None:
+    def with_limit(document: Document, size: int) -> Document:
+        policy = {"vhost": "shop", "name": name, "definition": {"max-length-bytes": size}}
+        return {**document, "policies": [policy]}
+
+    found = find_drift(with_limit(declared(), 1000), with_limit(held(declared()), limit))
+    assert len(found) == count
+
+
 def test_a_missing_record_of_the_revision_is_drift() -> None:
     found = find_drift({**declared(), "revision": {}}, held(declared()))
     assert list(map(str, found)) == ["global parameter warren_revision is missing"]
