@@ -238,7 +238,8 @@ class OwnMonitoring(pulumi.ComponentResource):
 
     def _create_network_policies(self) -> None:
         """Lets Prometheus reach the brokers, Alertmanager and its `remote_write`, and Alertmanager the
-        receivers. Namespaces that may scrape the brokers may also query both servers.
+        receivers. Namespaces that may scrape the brokers may also query Prometheus, but not Alertmanager:
+        its API has no login, and silences alerts.
         """
         args = self._args
         if not args.network_policies:
@@ -267,10 +268,7 @@ class OwnMonitoring(pulumi.ComponentResource):
             ALERTMANAGER: (
                 [
                     allow_from(
-                        [
-                            select_pods(PROMETHEUS.selector()),
-                            select_namespaces({METRICS_NAMESPACE: "true"}),
-                        ],
+                        [select_pods(PROMETHEUS.selector())],
                         select_ports(prometheus.ALERTMANAGER_PORT),
                     )
                 ],

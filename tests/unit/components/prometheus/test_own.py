@@ -157,6 +157,11 @@ def test_network_policies_allow_only_the_needed_ports() -> None:
     assert told == {53, 443, 587, 25}
 
 
+def test_a_namespace_that_scrapes_metrics_cannot_reach_alertmanager() -> None:
+    (rule,) = allowed("alertmanager")["ingress"]
+    assert rule["from"] == [{"podSelector": allowed("prometheus")["podSelector"]}]
+
+
 @pytest.mark.parametrize(
     ("receiver", "port"),
     [
