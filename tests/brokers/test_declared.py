@@ -3,6 +3,7 @@
 import json
 from typing import Any
 
+import pika
 import pytest
 
 from tests.brokers.broker import HOST
@@ -195,6 +196,20 @@ def test_added_changed_and_removed_objects_reach_the_standby(regions):
     assert standby.get("users", "monitoring") == operator
     assert standby.get("users", "unfenced") == primary.get("users", "unfenced")
     assert standby.replica(primary)["outdated"] is False
+
+
+def test_a_copied_password_closes_the_connections_of_a_standbys_reader(regions):
+    users = {"reader": {"role": "consumer", "fenced": False}}
+    for region in regions.all:
+        apply_stack(region, users=users)
+    parameters = regions.standby.broker.describe_client()
+    parameters.credentials = pika.PlainCredentials("reader", "one")
+    connection = pika.BlockingConnection(parameters)
+    wait_until(lambda: regions.standby.get("connections", "username", "reader"))
+    apply_stack(regions.primary, users=users, login="two")
+    wait_until(lambda: not regions.standby.get("connections", "username", "reader"))
+    with pytest.raises(pika.exceptions.AMQPConnectionError):
+        connection.channel()
 
 
 def test_the_job_deletes_a_copied_object_that_the_stack_has_dropped(regions):

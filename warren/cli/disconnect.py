@@ -47,11 +47,10 @@ def disconnect(
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
 ) -> None:
-    """Close all connections of a user, for example after its password leaked.
+    """Close all connections of a user.
 
-    RabbitMQ keeps connections open when a password changes. Clients whose credentials are still valid
-    reconnect. Lost regions (dr.lost) are skipped. Exit codes: 0 success; 1 a region did not answer; 2 no
-    such user or region. Example: warren disconnect --user producer
+    Clients whose credentials are still valid reconnect. Lost regions (dr.lost) are skipped. Exit codes: 0
+    success; 1 a region did not answer; 2 no such user or region. Example: warren disconnect --user producer
     """
     from warren.observe.status.connections import disconnect_user as end_all
 

@@ -40,10 +40,8 @@ def plan_password_rotation(stack: MaintainedStack, users: Sequence[str]) -> Proc
         partial(stack.edit_and_deploy, edits),
     )
     procedure.notes += [
-        "Applications need the new password when they next connect: from their Secret, or "
-        f"`{suggest_command('warren client --user NAME')}`.",
-        "Open connections stay; after a leak, close them by "
-        f"`{suggest_command('warren disconnect --user NAME')}`.",
+        "The update closes the users' connections. Applications need the new password to connect again: "
+        f"from their Secret, or `{suggest_command('warren client --user NAME')}`."
     ]
     if ADMIN in names:
         procedure.notes.append(

@@ -20,9 +20,11 @@ def test_passwords_and_certificates_change_without_a_restart(
     site: Site, figures: list[str]
 ) -> None:
     east, old, pods = site.east, site.outputs, site.pods()
-    with lossless_traffic(site, "rotate passwords", figures):
-        site.do("rotate", "passwords")
+    with lossless_traffic(site, "rotate another user's password", figures):
+        site.do("rotate", "passwords", "--user", "monitoring")
         site.refresh()
+    site.do("rotate", "passwords")  # which closes the connections of applications
+    site.refresh()
     with pytest.raises(AMQPError):
         site.connect("east", "producer", old.users["producer"])
 

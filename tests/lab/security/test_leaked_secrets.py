@@ -69,15 +69,16 @@ def test_a_raised_generation_makes_other_passwords_and_the_old_ones_are_refused(
                 drained_stack.connect(region, "consumer", old.users["consumer"])
             assert manages(drained_stack, region, new.operators[region]["monitoring"])
             assert not manages(drained_stack, region, old.operators[region]["monitoring"])
-        # RabbitMQ asks for a password when a connection begins, and not again.
-        inside.channel().close()
+        with pytest.raises(AMQPError):
+            inside.channel()
+        again = drained_stack.connect("east", "consumer")
         done = warren("disconnect", "--user", "consumer", *EMBEDDED)
         assert (done.returncode, done.stdout) == (0, "east: 1 closed\nwest: 0 closed\n"), (
             done.stderr
         )
         with pytest.raises(AMQPError):
-            inside.process_data_events(5)
-            inside.channel()
+            again.process_data_events(5)
+            again.channel()
     finally:
         with contextlib.suppress(AMQPError):
             inside.close()

@@ -90,6 +90,7 @@ read_users(Declared) ->
 -spec put_fenced(binary(), user()) -> ok.
 put_fenced(Name, User) ->
     #{password_hash := Hash, hashing_algorithm := Algorithm} = Wanted = convert(User, closed),
+    Before = rabbit_auth_backend_internal:lookup_user(Name),
     _ = rabbit_auth_backend_internal:put_user(
           (maps:with([tags, limits], Wanted))#{name => Name, password_hash => base64:encode(Hash),
                                                hashing_algorithm => atom_to_binary(Algorithm)},
@@ -98,7 +99,16 @@ put_fenced(Name, User) ->
     _ = [rabbit_auth_backend_internal:clear_user_limits(Name, Limit, ?ACTOR)
          || Limit := _ <- rabbit_auth_backend_internal:get_user_limits(Name),
             not is_map_key(Limit, maps:get(limits, Wanted))],
-    ok.
+    close_if_rotated(Name, User, Before).
+
+%% The topology job closes the connections of a declared user whose password it changes, but it would find
+%% this one changed already. A connection may hang as it closes, so nothing waits for that.
+-spec close_if_rotated(binary(), user(), {ok, Before :: tuple()} | {error, not_found}) -> ok.
+close_if_rotated(Name, #{<<"fenced">> := _, password_hash := Hash}, {ok, Before}) ->
+    _ = internal_user:get_password_hash(Before) =:= Hash
+        orelse spawn(rabbit_networking, close_all_user_connections, [Name, "its password has changed"]),
+    ok;
+close_if_rotated(_, _, _) -> ok.
 
 -spec convert(user(), open | closed) -> user().
 convert(User, open) -> to_unfenced(User);

@@ -52,3 +52,18 @@ the_run_after_a_killed_one_still_knows_the_user_test() ->
              "/api/global-parameters" => [get(record)]},
     ?assertEqual([?WORKER], record_users(Document, [], Left)),
     ?assertEqual([], record_users(declare(<<"of another owner">>, <<>>), [], Left)).
+
+give_password(Hash) -> [#{<<"name">> => <<"worker">>, <<"password_hash">> => Hash}].
+
+only_a_new_password_disconnects_its_user_test_() ->
+    Until43 = #{"/api/users" => give_password(<<"old">>)},
+    From44 = #{"/api/users" => [#{name => worker, has_password => true}],
+               "/api/definitions" => #{users => give_password(<<"old">>)}},
+    [?_assertEqual(Expected, record_users(#{<<"users">> => give_password(Hash)}, [], Live))
+     || Live <- [Until43, From44], {Expected, Hash} <- [{[?WORKER], <<"new">>}, {[], <<"old">>}]].
+
+the_run_after_a_killed_one_still_knows_of_the_new_password_test() ->
+    Document = #{<<"users">> => give_password(<<"new">>)},
+    [?WORKER] = record_users(Document, [], #{"/api/users" => give_password(<<"old">>)}),
+    Left = #{"/api/users" => give_password(<<"new">>), "/api/global-parameters" => [get(record)]},
+    ?assertEqual([?WORKER], record_users(Document, [], Left)).
