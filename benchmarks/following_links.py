@@ -52,6 +52,9 @@ def make_stack() -> dict[str, Any]:
     for name, link in LINKS.items():
         _add_link(config, VHOST, name, link)
     _add_link(config, FIXED, "orders", ("federation", "east", "asia"))
+    config["warren:topology"]["users"] = {
+        role: {"role": role, "vhosts": [VHOST, FIXED]} for role in ("producer", "consumer")
+    }
     return content
 
 

@@ -53,7 +53,7 @@ class Monitoring(pulumi.ComponentResource):
     prometheus: pulumi.Output[str]
     """Prometheus' URL inside the Kubernetes cluster; empty with the kind `operator`."""
     alertmanager: pulumi.Output[str]
-    """Alertmanager's URL there; empty with the kind `operator`."""
+    """Alertmanager's URL there, for pods that your NetworkPolicy admits; empty with the kind `operator`."""
 
     def __init__(
         self,

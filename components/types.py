@@ -827,8 +827,7 @@ class FederationLinkArgs(_FederationLinkArgs, total=False):
     """Delay before a failed link reconnects. Default: `"5s"`."""
 
     message_ttl: str | None
-    """Age at which messages that wait for the downstream region are dropped; never by default. Default:
-    `None`."""
+    """Age at which messages that wait for the downstream are dropped; never by default. Default: `None`."""
 
     max_backlog: str | None
     """Maximum size of the messages that wait for the downstream region, for each exchange. By default an
@@ -1322,6 +1321,10 @@ class QueueArgs(TypedDict, total=False):
 
     single_active_consumer: bool
     """Only one consumer at a time gets messages; others wait. Default: `False`."""
+
+    exposed_to_links: bool
+    """Accepts that the user of a link can read and purge this queue, because the link federates an
+    exchange with the same name. Without it, such a queue is refused. Default: `False`."""
 
     arguments: Mapping[str, str | int | float | bool]
     """Additional arguments. They can't be changed once the queue exists. Default: empty."""
@@ -2092,7 +2095,8 @@ class UserArgs(TypedDict, total=False):
     the management API only, not AMQPS, and have a different password in each region."""
 
     vhosts: Sequence[str] | None
-    """Vhosts of a producer, consumer or monitoring user; all by default. Default: `None`."""
+    """Vhosts of a producer or consumer; required if the stack has several. A monitoring user has all by
+    default. Default: `None`."""
 
     permissions: Mapping[str, PermissionArgs]
     """Permissions of a user with role application, by vhost. Default: empty."""
@@ -2433,8 +2437,8 @@ class TopologyArgs(TypedDict, total=False):
 
     password_generations: Mapping[str, int]
     """Generation of users' passwords, by user, including admin and monitoring; 1 by default. Raise it by
-    one if a password may have leaked: the next `up` creates a new one, and the old one is refused. See
-    docs/security.md#leaked-secrets. Default: empty."""
+    one if a password may have leaked: the next `up` creates a new one, and closes the user's
+    connections. See docs/security.md#leaked-secrets. Default: empty."""
 
     limits: LimitsArgs
     """Default limits of users and vhosts. Each of its keys has its own default."""
@@ -2889,8 +2893,8 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
 
     password_generations: Mapping[str, int]
     """Generation of users' passwords, by user, including admin and monitoring; 1 by default. Raise it by
-    one if a password may have leaked: the next `up` creates a new one, and the old one is refused. See
-    docs/security.md#leaked-secrets. Default: empty."""
+    one if a password may have leaked: the next `up` creates a new one, and closes the user's
+    connections. See docs/security.md#leaked-secrets. Default: empty."""
 
     image: Input[str]
     """Container image; pin a digest or a patch release in production (4.3.5 or newer). Default:
@@ -3086,8 +3090,8 @@ class VirtualHostKeywords(TypedDict, total=False):
 
     password_generations: Mapping[str, int]
     """Generation of users' passwords, by user, including admin and monitoring; 1 by default. Raise it by
-    one if a password may have leaked: the next `up` creates a new one, and the old one is refused. See
-    docs/security.md#leaked-secrets. Default: empty."""
+    one if a password may have leaked: the next `up` creates a new one, and closes the user's
+    connections. See docs/security.md#leaked-secrets. Default: empty."""
 
     description: str
     """Description, shown in RabbitMQ's tools. Default: `""`."""
@@ -3149,8 +3153,7 @@ class FederationLinkKeywords(TypedDict, total=False):
     """Delay before a failed link reconnects. Default: `"5s"`."""
 
     message_ttl: str | None
-    """Age at which messages that wait for the downstream region are dropped; never by default. Default:
-    `None`."""
+    """Age at which messages that wait for the downstream are dropped; never by default. Default: `None`."""
 
     max_backlog: str | None
     """Maximum size of the messages that wait for the downstream region, for each exchange. By default an

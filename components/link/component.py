@@ -14,6 +14,7 @@ from warren.components.failover.failover import Failover
 from warren.components.failover.group import FailoverGroup
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
+from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.hold.outage import get_outage
 from warren.components.hold.outputs import hold_output
 from warren.components.hold.purposes import Purpose, add_purpose
@@ -49,6 +50,7 @@ from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.link_losses import describe_link_losses
 from warren.components.settings.rules.load_balancers import list_obstacle_warnings
 from warren.components.settings.rules.private_networks import list_overlap_warnings
+from warren.components.settings.rules.rights import find_exposed_queues
 from warren.components.settings.validation.model import Loc, Model
 from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.inputs import as_input
@@ -133,6 +135,7 @@ class Link(pulumi.ComponentResource):
         parser.refuse(validate_roles(roles, self._target, vhost))
         identity = claim_identity(self._token, parser.name, opts, _CERTIFICATE)
         links = self._parse_arguments(identity.name, parser, arguments, roles or vhost.roles)
+        refuse_unsafe(find_exposed_queues(links, vhost.topology), vhost.refuse_paths)
         get_vhost_links(vhost).add_own(links, parser, is_deployed=bool(identity.urns))
 
         clusters = [*list_clusters(self._source), *list_clusters(self._target)]

@@ -11,7 +11,8 @@ from warren.components.link_definitions.contract import (
     LinkContext,
     import_link_module,
 )
-from warren.components.link_definitions.users import define_link_users, merge_permissions
+from warren.components.link_definitions.permissions import merge_permissions
+from warren.components.link_definitions.users import define_link_users
 from warren.components.settings.models.links import LinkBase, kind_of_link
 from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import LinkMonitoring
@@ -42,7 +43,7 @@ def build_link_definitions(
         parts.append(orphaned_queues.build_additions(region, stack))
     return LinkDefinitions(
         users=define_link_users(region, links, stack),
-        permissions=merge_permissions(right for part in parts for right in part.permissions),
+        permissions=merge_permissions((one for part in parts for one in part.permissions), stack),
         exchanges=_collect_unique(parts, "exchanges", ("vhost", "name")),
         queues=_collect_unique(parts, "queues", ("vhost", "name")),
         bindings=[item for part in parts for item in part.bindings],

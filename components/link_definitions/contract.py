@@ -14,6 +14,7 @@ from urllib.parse import quote, urlencode
 
 from warren.components.rabbitmq.broker.configuration import link_file_path
 from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.dr import Synchronous
 from warren.components.settings.models.fence import Fence
 from warren.components.settings.models.links import (
@@ -72,6 +73,7 @@ class LinkContext:
             for the links of an estate, which share them by pair of regions.
         linked_queues: by vhost, patterns of the queues that links from the primary consume in the region
             whose definitions are built.
+        brokers: the settings of the regions' brokers.
     """
 
     topology: Topology
@@ -86,6 +88,7 @@ class LinkContext:
     synchronous: Synchronous | None = None
     owner: str = ""
     linked_queues: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    brokers: Sequence[Broker] = ()
 
     def link_user(self, link: LinkBase) -> str:
         """Returns the user of a link in its upstream region, and its certificate's common name."""
@@ -133,6 +136,9 @@ class LinkPermission:
     """Permissions of a link's user in the upstream region, as patterns of full names without anchors.
 
     RabbitMQ has one permission for each user and vhost, so those of all links are merged.
+
+    Attributes:
+        selected: the declared names that it may read too, by the link's pattern that selects them.
     """
 
     user: str
@@ -140,6 +146,7 @@ class LinkPermission:
     configure: Sequence[str] = ()
     write: Sequence[str] = ()
     read: Sequence[str] = ()
+    selected: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

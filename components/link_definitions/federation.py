@@ -214,25 +214,25 @@ def _build_permission(link: FederationLink, stack: LinkContext) -> LinkPermissio
     """Lets the link's user declare its own queues and exchanges, and read the linked exchanges.
 
     RabbitMQ's permissions apply to queues and exchanges alike, so the permission to bind to an exchange also
-    allows to consume and purge a queue with its name. The settings therefore warn of such a queue
-    (`shared_names`), and the policy `link-shares-name` does so in any definitions. (An exchange of our own
-    between the two, bound to the application's, would need no such rule. But nothing binds a direct exchange
-    to another without naming its keys, and what passes one more exchange is carried once more by every link
-    back.)
+    allows to consume and purge a queue with its name. So `find_exposed_queues` refuses such a queue. (An
+    exchange of our own between the two, bound to the application's, would need no such rule. But nothing
+    binds a direct exchange to another without naming its keys, and what passes one more exchange is carried
+    once more by every link back.)
 
     Its own objects contain the downstream cluster's name, so that a region's link can't access those of
     another region; but a primary takes over those of earlier primaries. The internal exchange has the queue's
     name with the suffix A or B (`rabbit_federation_exchange_link.erl`, upstream_exchange_name), and the
     spare exchange with C (`warren_agent_spare_exchanges.erl`).
     """
-    federated = [*_federated_exchanges(link, stack.topology), heartbeats.EXCHANGE]
-    own = f"{_queue_name_pattern(federated, link.targets, stack)}( [ABC])?"
+    clusters = build_name_pattern(stack.cluster_names[region] for region in link.targets)
+    own = f"{upstream_queue_name('.+', f'({clusters})')}( [ABC])?"
     return LinkPermission(
         user=stack.link_user(link),
         vhost=link.vhost,
         configure=[own],
         write=[own],
-        read=[own, build_name_pattern(federated)],
+        read=[own, re.escape(heartbeats.EXCHANGE)],
+        selected={link.exchanges: _federated_exchanges(link, stack.topology)},
     )
 
 

@@ -13,12 +13,9 @@ from collections.abc import Mapping, Sequence
 from warren.components.link_definitions.objects import define_federation_policy, define_queue
 from warren.components.link_definitions.outbound_queues import define_queue_binding
 from warren.components.settings.models.links.federation import HEARTBEAT_QUEUE
+from warren.components.settings.rabbitmq.names import build_names_pattern
 from warren.components.shared.json_types import Definition
-from warren.components.topology.definitions import (
-    BACKLOG_PRIORITY,
-    OWN_PRIORITY,
-    build_names_pattern,
-)
+from warren.components.topology.definitions import BACKLOG_PRIORITY, OWN_PRIORITY
 
 EXCHANGE = "warren.heartbeat"
 """This exchange exists in both regions of a link. The settings refuse a declared one of this name."""

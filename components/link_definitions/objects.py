@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from warren.components.settings.models.topology.parameters import BacklogOverflow
+from warren.components.settings.rabbitmq.names import build_names_pattern
 from warren.components.settings.values import duration_ms, parse_quantity
 from warren.components.shared.json_types import Definition
-from warren.components.topology.definitions import OWN_PRIORITY, build_names_pattern
+from warren.components.topology.definitions import OWN_PRIORITY
 
 FEDERATION_POLICY_PREFIX = "warren.federation."
 """The topology Job finds the policies of federated exchanges by this prefix."""

@@ -21,6 +21,7 @@ from warren.components.settings.models.links.outside import (
     OutsideShovel,
 )
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
+from warren.components.settings.rabbitmq.names import build_names_pattern
 from warren.components.settings.rules.outside_links import list_outbound_copies
 from warren.components.shared.link_monitoring import (
     BacklogQueue,
@@ -28,7 +29,7 @@ from warren.components.shared.link_monitoring import (
     RequiredBinding,
     WatchedLink,
 )
-from warren.components.topology.definitions import BACKLOG_PRIORITY, build_names_pattern
+from warren.components.topology.definitions import BACKLOG_PRIORITY
 
 
 def define_outbound_objects(

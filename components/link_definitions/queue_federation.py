@@ -19,7 +19,6 @@ from warren.components.link_definitions.contract import (
 from warren.components.settings.models.links import QueueFederationLink
 from warren.components.settings.models.links.transports import UPSTREAM
 from warren.components.settings.models.topology.topology import Topology
-from warren.components.settings.rabbitmq.names import build_name_pattern
 from warren.components.settings.values import duration_seconds
 from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe
 from warren.components.topology.definitions import QueuePolicy
@@ -37,7 +36,7 @@ def build_additions(
             LinkPermission(
                 user=stack.link_user(link),
                 vhost=link.vhost,
-                read=[build_name_pattern(_federated_queues(link, stack.topology))],
+                selected={link.queues: _federated_queues(link, stack.topology)},
             )
             for link in links
             if link.from_ == region

@@ -45,6 +45,7 @@ def build_link_context(
         ordered=group_queue_patterns(settings.dr.ordered),
         synchronous=settings.dr.synchronous,
         linked_queues=list_replicated_backlogs(list_outside_links(settings)),
+        brokers=settings.brokers,
     )
 
 

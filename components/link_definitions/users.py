@@ -1,13 +1,10 @@
-"""The users that links log in as in their source, with their limits and permissions."""
+"""The users that links log in as in their source, with their limits."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
-from warren.components.link_definitions.contract import (
-    LinkContext,
-    LinkPermission,
-)
+from warren.components.link_definitions.contract import LinkContext
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.topology.limits import UNLIMITED
 from warren.components.shared.json_types import Definition
@@ -55,30 +52,3 @@ def _compute_user_limits(links: Sequence[LinkBase], stack: LinkContext) -> dict[
         "max-connections": connections,
         "max-channels": connections * limits.channels_per_connection,
     }
-
-
-def merge_permissions(rights: Iterable[LinkPermission]) -> list[Definition]:
-    """Returns one RabbitMQ permission for each user and vhost, with the patterns of all links combined."""
-    by_user: dict[tuple[str, str], dict[str, list[str]]] = {}
-    for right in rights:
-        patterns = by_user.setdefault(
-            (right.user, right.vhost), {"configure": [], "write": [], "read": []}
-        )
-        for key, names in (
-            ("configure", right.configure),
-            ("write", right.write),
-            ("read", right.read),
-        ):
-            patterns[key] += [item for item in names if item not in patterns[key]]
-    return [
-        {
-            "user": user,
-            "vhost": vhost,
-            **{key: _anchored_pattern(names) for key, names in patterns.items()},
-        }
-        for (user, vhost), patterns in by_user.items()
-    ]
-
-
-def _anchored_pattern(names: Sequence[str]) -> str:
-    return f"^({'|'.join(names)})$" if names else "^$"

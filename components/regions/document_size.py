@@ -131,6 +131,7 @@ def _build_placeholder_definitions(
         links,
         build_declared_fence(region, settings),
         {name: _HASH for name, user in roles.items() if user.password == "hashed"},  # noqa: S105
+        settings.brokers,
     )
     return document, links
 

@@ -91,6 +91,7 @@ class LinkPair:
             max_backlog_bytes=default_backlog_bytes(regions, [link], topology),
             generations={link.to: generation},
             owner=self._owner.digest,
+            brokers=[cluster.facts.broker for cluster in clusters.values()],
         )
         self.user = self._stack.link_user(link)
         watch = describe_link_monitoring(link, self._stack)

@@ -175,6 +175,7 @@ def _render_definitions(
             add_external_definitions(links, name, settings, external),
             fence,
             hashes,
+            settings.brokers,
         )
         if stack.has_topology and (
             revision := build_region_revision(name, context, settings, passwords, hashes)

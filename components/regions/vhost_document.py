@@ -7,6 +7,7 @@ from typing import Any
 
 from warren.components.link_definitions import LinkContext, build_link_definitions
 from warren.components.rabbitmq.cluster_reference import ClusterFacts
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
@@ -26,9 +27,14 @@ def build_vhost_document(
     facts: ClusterFacts,
     passwords: Mapping[str, str],
     hashes: Mapping[str, str],
-    borrowed: Collection[str] = (),
+    borrowed: Collection[str],
+    brokers: Collection[Broker],
 ) -> dict[str, Any]:
-    """Returns the vhost's definitions. The cluster's users and the `borrowed` ones get only permissions."""
+    """Returns the vhost's definitions. The cluster's users and the `borrowed` ones get only permissions.
+
+    Args:
+        brokers: those of all the vhost's clusters.
+    """
     region = facts.region
     others = (*BUILT_IN_USERS, *borrowed)
     links = LinkContext(
@@ -42,6 +48,7 @@ def build_vhost_document(
         {**dict.fromkeys(others, ""), **passwords},
         build_link_definitions(region, [], links),
         hashes=hashes,
+        brokers=brokers,
     )
     users = [user for user in document["users"] if user["name"] not in others]
     return {**document, "users": users}

@@ -84,6 +84,7 @@ def _build_comparable_document(
             links, region, as_primary, dict.fromkeys(settings.external, ""), sizes[region]
         ),
         hashes=hashes,
+        brokers=settings.brokers,
     )
     document.pop("global_parameters", None)
     policies = [item for item in document["policies"] if item["name"] != UNFETCHED_POLICY]

@@ -3,25 +3,23 @@ parameters. Converts settings to RabbitMQ's definitions format ("Schema Definiti
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.limits import VhostLimits
 from warren.components.settings.models.topology.queues import Queue
 from warren.components.settings.models.topology.topology import Topology, vhost_limits
 from warren.components.settings.models.topology.users import User, detect_hash_algorithm
 from warren.components.settings.models.topology.vhost import Exchange, Vhost, effective_policy
 from warren.components.settings.rabbitmq.document_policies import OWN_POLICY
+from warren.components.settings.rabbitmq.names import build_names_pattern
 from warren.components.shared.converted_queues import CONVERTED, CONVERTED_MAX_PRIORITY
 from warren.components.shared.json_types import Definition
 from warren.components.state.fence import FENCE_PARAMETER
 from warren.components.topology.passwords import ALGORITHM, NO_CONNECTIONS, hash_password
-from warren.components.topology.permissions import (
-    build_names_pattern,
-    define_permissions,
-    define_topic_permissions,
-)
+from warren.components.topology.permissions import define_permissions, define_topic_permissions
 
 OWN_PRIORITY = 100
 """Priority of warren's own policies; those of users have up to 99."""
@@ -102,6 +100,7 @@ def build_definitions(
     links: LinkDefinitions,
     fence: DeclaredFence | None = None,
     hashes: Mapping[str, str] | None = None,
+    brokers: Collection[Broker] = (),
 ) -> dict[str, list[Definition]]:
     """Returns the complete document of a region.
 
@@ -112,6 +111,7 @@ def build_definitions(
             only hashes.
         fence: the declared roles for the region's agents; None without fencing.
         hashes: password hashes of users with `password: hashed`.
+        brokers: those of all regions that have these vhosts. Their logins and protocols narrow the roles.
 
     Raises:
         ValueError: one of `hashes` is not a valid password hash.
@@ -144,9 +144,7 @@ def build_definitions(
             *(
                 permission
                 for name, user in roles.items()
-                for permission in define_permissions(
-                    name, user, vhosts | own_vhosts if user.is_operator else vhosts
-                )
+                for permission in define_permissions(name, user, topology, brokers, own_vhosts)
             ),
             *links.permissions,
         ],

@@ -2,72 +2,71 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping
 from typing import assert_never
 
-from warren.components.settings.models.topology.exchanges import (
-    BUILT_IN_EXCHANGES,
-    exchanges_in_use,
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.topology.name_selection import (
+    build_role_pattern,
+    build_selection_pattern,
+    list_role_names,
 )
+from warren.components.settings.models.topology.permissions import NOTHING
+from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User
 from warren.components.settings.models.topology.vhost import Vhost
-from warren.components.settings.rabbitmq.names import MAX_PATTERN_BYTES, build_name_pattern
+from warren.components.settings.rabbitmq.names import MAX_PATTERN_BYTES
 from warren.components.shared.json_types import Definition
 
-UNRESERVED_NAMES = r"^(?!(warren[.]|federation: |amq[.])).+$"
-"""All names except those that warren or RabbitMQ reserve."""
 
+def define_permissions(
+    name: str,
+    user: User,
+    topology: Topology,
+    brokers: Collection[Broker] = (),
+    own_vhosts: Collection[str] = (),
+) -> list[Definition]:
+    """Returns a user's permissions in a region.
 
-def build_names_pattern(names: Sequence[str]) -> str:
-    """Returns a pattern that matches these names, or nothing if there are none.
-
-    If the exact pattern exceeds RabbitMQ's limit, after some hundreds of names, it matches all names that are
-    not reserved, and those of RabbitMQ's own exchanges among these names.
+    Args:
+        brokers: those of all regions that have these vhosts.
+        own_vhosts: warren's own, in which only operators have permissions.
     """
-    exact = f"^({build_name_pattern(names)})$" if names else "^$"
-    if len(exact.encode()) <= MAX_PATTERN_BYTES:
-        return exact
-    reserved = [name for name in names if name in BUILT_IN_EXCHANGES]
-    return (
-        f"{UNRESERVED_NAMES}|^({build_name_pattern(reserved)})$" if reserved else UNRESERVED_NAMES
-    )
-
-
-def define_permissions(name: str, user: User, vhosts: Mapping[str, Vhost]) -> list[Definition]:
+    vhosts = [*topology.vhosts, *(own_vhosts if user.is_operator else ())]
     if user.role == "application":
         return [
             {"user": name, "vhost": vhost, **permission.model_dump()}
             for vhost, permission in user.permissions.items()
             if vhost in vhosts
         ]
-    allowed = user.vhosts if user.vhosts is not None else list(vhosts)
     return [
-        {"user": name, "vhost": vhost, **_role_permissions(user, vhosts[vhost])}
-        for vhost in allowed
+        {"user": name, "vhost": vhost, **_define_role_rights(user, topology, vhost, brokers)}
+        for vhost in dict.fromkeys(vhosts if user.vhosts is None else user.vhosts)
         if vhost in vhosts
     ]
 
 
-def _role_permissions(user: User, vhost: Vhost) -> Definition:
+def _define_role_rights(
+    user: User, topology: Topology, vhost: str, brokers: Collection[Broker]
+) -> Definition:
     """Returns the least permissions for a user's role. Only administrators may declare objects, since the
     stack file has the topology.
     """
-    if user.role == "administrator":
-        return {"configure": ".*", "write": ".*", "read": ".*"}
-    if user.role == "producer":
-        writable = build_names_pattern(
-            [name for name, item in exchanges_in_use(vhost).items() if not item.internal]
-        )
-        return {"configure": "^$", "write": writable, "read": "^$"}
-    if user.role == "consumer":
-        return {"configure": "^$", "write": "^$", "read": build_names_pattern(list(vhost.queues))}
-    if user.role in ("monitoring", "application"):
-        return {
-            "configure": "^$",
-            "write": "^$",
-            "read": "^$",
-        }  # an application's permissions are in the settings
-    assert_never(user.role)
+    rights = dict.fromkeys(("configure", "write", "read"), NOTHING)
+    match user.role:
+        case "administrator":
+            return dict.fromkeys(rights, ".*")
+        case "producer" | "consumer":
+            pattern = build_role_pattern(topology, vhost, user.role, brokers)
+            if len(pattern.encode()) > MAX_PATTERN_BYTES:
+                # Only a failover gets here: `find_overlong_roles` refuses every other update.
+                names = list_role_names(topology, vhost, user.role)
+                pattern = f"^({build_selection_pattern(names, [])})$"
+            return rights | {"write" if user.role == "producer" else "read": pattern}
+        case "monitoring" | "application":
+            return rights
+        case _:
+            assert_never(user.role)
 
 
 def define_topic_permissions(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast
 
@@ -31,6 +31,7 @@ from warren.components.settings.keywords.validation import (
     build_argument_error,
 )
 from warren.components.settings.models.arguments import VirtualHostArguments
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.dr import Dr, list_exclusions
 from warren.components.settings.models.links import LinkBase
@@ -38,6 +39,7 @@ from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
 from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.settings.rules.rights import find_overlong_roles
 from warren.components.settings.rules.unsafe import find_unsafe_topology
 from warren.components.settings.rules.warnings import find_idle_producers, list_topology_warnings
 from warren.components.settings.validation.model import Finding, Loc
@@ -108,7 +110,7 @@ class VhostDefinitions:
         self._parser.refuse(validate_clusters(clusters))
         self._index_clusters(clusters)
         keywords = mark_given_passwords(arguments, passwords)
-        self.topology, self._checked = self._parse(self._parser, keywords)
+        self.topology, self._brokers = self._parse(self._parser, keywords)
         users = self.topology.users
         self._own_users = {name: user for name, user in users.items() if name not in lenders}
         self._validate(passwords, lenders)
@@ -121,6 +123,10 @@ class VhostDefinitions:
         known = {name: region.facts.broker for name, region in self.regions.items()}
         brokers = {name: known.get(name) for name in self.clusters}
         check_vhost_topology(self._identity.name, self.topology, brokers, self._parser.wording)
+
+    def refuse_paths(self, findings: Iterable[Finding]) -> None:
+        """Refuses findings with the paths of a stack file, in the words of the vhost's arguments."""
+        self._parser.refuse_paths(findings)
 
     def describe_inputs(self) -> dict[str, Any]:
         """The definitions are secret, so a preview shows what they are made from."""
@@ -239,8 +245,8 @@ class VhostDefinitions:
 
     def _parse(
         self, parser: StackArguments, arguments: Mapping[str, Any]
-    ) -> tuple[Topology, pulumi.Output[object]]:
-        """Returns the topology, and an Output that fails if it does not fit another stack's brokers."""
+    ) -> tuple[Topology, pulumi.Output[list[Broker]]]:
+        """Returns the topology, and its clusters' brokers. They fail if it does not fit another stack's."""
 
         def parse(regions: Mapping[str, RegionBase], *, with_rules: bool = True) -> Topology:
             others = {**parser.others, **describe_clusters(regions)}
@@ -248,15 +254,23 @@ class VhostDefinitions:
 
         def parse_for_facts(facts: Mapping[str, ClusterFacts]) -> Topology:
             parser.refuse(find_unreplicated(facts, is_converting=self._is_converting))
-            return parse({key: describe_region(key, known) for key, known in facts.items()})
+            topology = parse({key: describe_region(key, known) for key, known in facts.items()})
+            overlong = find_overlong_roles(topology, facts, [one.broker for one in facts.values()])
+            refuse_unsafe(overlong, parser.refuse_paths)
+            return topology
+
+        def check_brokers(facts: Mapping[str, ClusterFacts]) -> list[Broker]:
+            parse_for_facts(facts)
+            return [one.broker for one in facts.values()]
 
         if len(self.regions) == len(self.clusters):
             known = {name: region.facts for name, region in self.regions.items()}
-            return parse_for_facts(known), pulumi.Output.from_input(None)
+            brokers = [one.broker for one in known.values()]
+            return parse_for_facts(known), pulumi.Output.from_input(brokers)
         unknown = ExistingRegion(cloud="existing", context="unknown")
         topology = parse(dict.fromkeys(self.clusters, unknown), with_rules=False)
         facts = {key: refer_to(cluster).facts for key, cluster in self.clusters.items()}
-        return topology, pulumi.Output.all(**facts).apply(parse_for_facts)
+        return topology, pulumi.Output.all(**facts).apply(check_brokers)
 
     def _validate_lenders(
         self, lenders: Mapping[str, VhostDefinitions | None]
@@ -310,9 +324,9 @@ class VhostDefinitions:
         reference = refer_to(self.clusters[name])
         topology = topology_in_region(self.topology, name)
         known = pulumi.Output.all(
-            reference.facts, self._users.shared, self._users.hashes, self._checked
+            reference.facts, self._users.shared, self._users.hashes, self._brokers
         )
-        document = known.apply(lambda values: self._render_document(name, *values[:3]))
+        document = known.apply(lambda values: self._render_document(name, *values))
         if self._is_converting:
             document = document.apply(lambda plain: add_conversion(plain, self.vhost))
         applied = OwnedDefinitions(
@@ -345,6 +359,7 @@ class VhostDefinitions:
         facts: ClusterFacts,
         passwords: Mapping[str, str],
         hashes: Mapping[str, str],
+        brokers: Sequence[Broker],
     ) -> dict[str, Any]:
         """Returns a cluster's definitions, with their revision if another of the clusters can replace it."""
 
@@ -352,7 +367,7 @@ class VhostDefinitions:
 
         def build(name: str) -> dict[str, Any]:
             return build_vhost_document(
-                topology_in_region(self.topology, name), facts, passwords, hashes, borrowed
+                topology_in_region(self.topology, name), facts, passwords, hashes, borrowed, brokers
             )
 
         candidates = self.clusters.keys() & {*facts.candidates}

@@ -127,20 +127,9 @@ def _link_users(text: dict[str, Any]) -> set[Any]:
 
 
 def _check_link_permissions(resources: Sequence[RegisteredResource], _: bool) -> Findings:
-    return ((urn, text) for urn, text, shared in _find_exposed_queues(resources) if not shared)
+    """Checks that a link's user can access only the queues that a link of its region consumes.
 
-
-def _check_shared_names(resources: Sequence[RegisteredResource], _: bool) -> Findings:
-    return ((urn, text) for urn, text, shared in _find_exposed_queues(resources) if shared)
-
-
-def _find_exposed_queues(
-    resources: Sequence[RegisteredResource],
-) -> Iterator[tuple[str, str, bool]]:
-    """Yields the queues that a link's user can access although no link of its region consumes them.
-
-    Each item has the URN, the message, and whether the only reason is a linked exchange with the same
-    name.
+    It may also read a queue with the name of an exchange, which the settings allow by `exposed_to_links`.
     """
     consumed = list(_find_consumed_queues(resources))
     # The link that consumes a queue is in the other region's definitions.
@@ -158,6 +147,7 @@ def _find_exposed_queues(
                 given = [key for key in _RIGHTS if re.search(str(permission.get(key, "^$")), name)]
                 if given == ["read"] and (
                     links_unknown
+                    or (queue.get("vhost"), name) in exchanges
                     or name == PARKING_QUEUE  # which is always empty
                     or _is_link_queue_of(str(permission.get("user")), name)
                     or any(
@@ -174,7 +164,6 @@ def _find_exposed_queues(
                         f"a link's user '{permission.get('user')}' has the permissions "
                         f"{', '.join(given)} for queue '{name}', so another region can read or "
                         "purge it",
-                        given == ["read"] and (queue.get("vhost"), name) in exchanges,
                     )
 
 
@@ -237,15 +226,8 @@ RULES = (
         "links-only-carry",
         "mandatory",
         "Links' users have no access to other queues, or another region could read and purge them.",
-        "Give the queue a name that no linked exchange has.",
+        "Give the user a pattern that matches only what its links carry.",
         _check_link_permissions,
-    ),
-    StackRule(
-        "link-shares-name",
-        "advisory",
-        "No queue has the name of a linked exchange, or the other region could read and purge it.",
-        "Move to a queue with another name: docs/upgrading.md.",
-        _check_shared_names,
     ),
     StackRule(
         "backlog-bounded",

@@ -133,7 +133,9 @@ CASES: Mapping[str, Case] = {
     ),
     "new-user": Case(
         "shop",
-        lambda config: config["warren:topology"].update({"users": {"till": {"role": "producer"}}}),
+        lambda config: config["warren:topology"].update(
+            {"users": {"till": {"role": "producer", "vhosts": ["shop"]}}}
+        ),
     ),
     "removed-queue": Case("shop", _removed_queue),
     "removed-vhost": Case("shop", lambda config: config["warren:topology"]["vhosts"].pop("audit")),

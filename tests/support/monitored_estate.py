@@ -13,6 +13,9 @@ from warren.components.shared.context import Context
 CONTEXT = Context("warren", "test", "mq.example.com", "rabbitmq")
 
 TOPOLOGY = {
+    "users": {
+        role: {"role": role, "vhosts": ["shop", "news"]} for role in ("producer", "consumer")
+    },
     "limits": {"vhosts": {"max_connections": 5000}},
     "vhosts": {
         "shop": {

@@ -247,6 +247,11 @@ class Settings(Model):
         )
 
     @property
+    def brokers(self) -> list[Broker]:
+        """The settings of each region's brokers."""
+        return [region.broker for region in self.regions.values()]
+
+    @property
     def login_secrets(self) -> dict[str, str]:
         """Keys of rabbitmq.conf whose values are among the stack's secrets, with a region that needs each."""
         return {

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from itertools import groupby
 
 MAX_PATTERN_BYTES = 1024
@@ -34,6 +34,11 @@ def build_name_pattern(names: Iterable[str]) -> str:
     ordered = sorted(set(names))
     plain = "|".join(re.escape(name) for name in ordered)
     return plain if len(plain) <= MAX_UNFACTORED_BYTES else _factor_prefixes(ordered)
+
+
+def build_names_pattern(names: Collection[str]) -> str:
+    """Returns a pattern with anchors that matches these names, or nothing if there are none."""
+    return f"^({build_name_pattern(names)})$" if names else "^$"
 
 
 def build_bounded_name_pattern(names: Iterable[str], max_bytes: int) -> str:

@@ -195,6 +195,11 @@ def matches_pattern(pattern: str, name: str) -> bool:
     return is_match
 
 
+def may_match_pattern(pattern: str, name: str) -> bool:
+    """Returns whether the pattern matches the name, or takes too long to tell."""
+    return _search_with_timeout(pattern, name) is not False
+
+
 def validate_match_time(loc: Loc, pattern: str, names: Iterable[str]) -> Iterator[Finding]:
     """Reports a pattern that takes too long to match one of the names."""
     slow = next((name for name in names if _search_with_timeout(pattern, name) is None), None)

@@ -105,12 +105,6 @@ def find_open_ingress(ingress: ManagementIngress) -> Iterator[Finding]:
 
 
 def _find_void_rights(user: User) -> Iterator[Finding]:
-    if user.role == "administrator" and user.vhosts is not None:
-        yield (
-            "vhosts",
-            "does not restrict an administrator, who can give itself permissions in every vhost; remove "
-            "it, or write role: application with tags: [policymaker]",
-        )
     for vhost, topics in user.topics.items():
         for exchange, permission in topics.items():
             for key, pattern in (("write", permission.write), ("read", permission.read)):

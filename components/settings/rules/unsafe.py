@@ -12,15 +12,25 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.load_balancers import find_unsafe_load_balancers
 from warren.components.settings.rules.restrictions import find_unsafe_ingresses, find_unsafe_logins
+from warren.components.settings.rules.rights import (
+    find_excess_rights,
+    find_restricted_administrators,
+    find_unnamed_vhosts,
+)
 from warren.components.settings.validation.model import Finding
 
 _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
     find_unsafe_logins,
     find_unsafe_ingresses,
     find_unsafe_load_balancers,
+    find_excess_rights,
 )
 
-_TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = ()
+
+_TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = (
+    find_unnamed_vhosts,
+    find_restricted_administrators,
+)
 
 
 def find_unsafe(settings: Settings) -> Iterator[Finding]:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 
-from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.exchanges import exchanges_in_use, find_exchange
 from warren.components.settings.models.topology.topology import Topology
@@ -55,7 +54,6 @@ from warren.components.shared.argument_names import is_stack_shaped, name_key
 def list_warnings(settings: Settings) -> list[str]:
     """Returns valid settings that should be changed, as messages that begin with the key's path."""
     messages = [
-        *list_shared_name_warnings(settings.links, settings.topology),
         *list_protection_warnings(settings.dr, settings.links, settings.topology),
         *dict.fromkeys(list_failover_warnings(settings)),
         *list_automatic_failover_warnings(settings),
@@ -185,24 +183,3 @@ def list_unknown_argument_warnings(vhosts: Mapping[str, Vhost]) -> Iterator[str]
                         "effect unless a plugin or an application reads "
                         f"it{suggest_similar(name, list(QUEUE_ARGUMENTS))}"
                     )
-
-
-def list_shared_name_warnings(links: Sequence[LinkBase], topology: Topology) -> Iterator[str]:
-    """Yields the queues with the name of a linked exchange, as messages that begin with the key's path.
-
-    They are valid, since a queue can't be renamed and existing stacks have them.
-    """
-    shared = {
-        (link.vhost, name)
-        for link in links
-        if link.vhost in topology.vhosts
-        for name in link.readable_exchanges(link.find_vhost(topology.vhosts))
-        if name in link.find_vhost(topology.vhosts).queues
-    }
-    for vhost, name in sorted(shared):
-        yield (
-            f"topology.vhosts.{vhost}.queues.{name}: has the name of a linked exchange. The link's "
-            "user may read that exchange, so it can also read and purge this queue: RabbitMQ's "
-            f"permissions apply to both. Move to a queue with another name, such as {name}.work: "
-            'docs/upgrading.md, "A queue named like a linked exchange"'
-        )

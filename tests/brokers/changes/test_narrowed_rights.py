@@ -1,4 +1,4 @@
-"""The topology job disconnects a user that loses a right, and nobody else."""
+"""The topology job disconnects a user that loses a right or its password, and nobody else."""
 
 import contextlib
 import json
@@ -38,9 +38,14 @@ def grant_rights(cluster, **in_shop):
         for name, rights in in_shop.items()
     }
     vhost = {"queues": {"prices": {}}}
-    topology = Topology.model_validate({"vhosts": {"shop": vhost, "news": vhost}, "users": users})
+    apply_topology(cluster, {"shop": vhost, "news": vhost}, users)
+
+
+def apply_topology(cluster, vhosts, users, **rotated):
+    """A user's password is its name, unless `rotated` has another."""
+    topology = Topology.model_validate({"vhosts": vhosts, "users": users})
     everybody = add_builtin_users(topology.users)
-    passwords = {name: name for name in everybody}
+    passwords = {name: name for name in everybody} | rotated
     run_job(cluster, build_definitions(topology, everybody, passwords, LinkDefinitions()))
 
 
@@ -71,3 +76,51 @@ def test_only_the_connection_with_a_revoked_right_is_closed(cluster, narrowed):
         with pytest.raises(pika.exceptions.AMQPConnectionError):
             revoked.channel()
     assert "warren_narrowed" not in json.dumps(cluster.get("global-parameters"))
+
+
+def test_only_the_connection_with_a_rotated_password_is_closed(cluster):
+    vhosts = {"shop": {"queues": {"prices": {}}}}
+    users = {name: {"role": "consumer"} for name in ("leaver", "stayer")}
+    apply_topology(cluster, vhosts, users)
+    with connect(cluster, "leaver", "shop") as rotated, connect(cluster, "stayer", "shop") as other:
+        apply_topology(cluster, vhosts, users, leaver="another")
+        assert other.channel().is_open
+        with pytest.raises(pika.exceptions.AMQPConnectionError):
+            rotated.channel()
+
+
+def test_roles_reach_what_is_added_and_nothing_of_an_application(cluster):
+    own = dict.fromkeys(("configure", "write", "read"), "^mine[.]|[.]temporary$")
+    users = {
+        "reader": {"role": "consumer"},
+        "writer": {"role": "producer"},
+        "app": {"role": "application", "permissions": {"shop": own}},
+    }
+    apply_topology(cluster, {"shop": {"queues": {"prices": {}}}}, users)
+    before = cluster.get("permissions")
+    added = {
+        "queues": {"prices": {}, "later": {}},
+        "exchanges": {"in": {}, "inner": {"internal": True}},
+    }
+    apply_topology(cluster, {"shop": added}, users)
+    assert cluster.get("permissions") == before
+    with (
+        connect(cluster, "app", "shop") as app,
+        connect(cluster, "reader", "shop") as reader,
+        connect(cluster, "writer", "shop") as writer,
+    ):
+
+        def publish(exchange):
+            channel = writer.channel()
+            channel.confirm_delivery()
+            channel.basic_publish(exchange, "later", b"")
+
+        app.channel().queue_declare("its.temporary", durable=True)
+        app.channel().exchange_declare("mine.in")
+        assert reader.channel().basic_get("later") == (None, None, None)
+        publish("in")
+        with pytest.raises(pika.exceptions.ChannelClosedByBroker, match="ACCESS_REFUSED"):
+            reader.channel().basic_get("its.temporary")
+        for exchange in ("mine.in", "inner", "", "amq.topic"):
+            with pytest.raises(pika.exceptions.ChannelClosedByBroker, match="ACCESS_REFUSED"):
+                publish(exchange)

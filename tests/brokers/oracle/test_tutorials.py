@@ -32,7 +32,7 @@ def cluster(request, plain, shared_pair):
     topology = Topology.model_validate(yaml.safe_load(block)["warren:topology"])
     rights = [{"user": "app", "configure": ".*", "write": ".*", "read": ".*"}]
     for name, user in topology.users.items():
-        rights += define_permissions(name, user, topology.vhosts)
+        rights += define_permissions(name, user, topology)
     for right in rights:
         cluster.put("users", right["user"], password=right["user"], tags="")
         cluster.put("permissions", VHOST, right["user"], **right)

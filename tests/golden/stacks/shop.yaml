@@ -8,6 +8,9 @@ config:
   warren:links:
     - { kind: federation, from: east, to: west, vhost: shop, exchanges: ^orders$ }
   warren:topology:
+    users:
+      producer: { role: producer, vhosts: [shop] }
+      consumer: { role: consumer, vhosts: [shop] }
     vhosts:
       shop:
         exchanges: { orders: {}, refunds: {} }

@@ -103,6 +103,9 @@ class Watched(Roles):
             "queues": {"readers": {}},
             "bindings": [{"exchange": "posts", "queue": "readers", "routing_key": "#"}],
         }
+        config["warren:topology"]["users"] = {
+            role: {"role": role, "vhosts": list(vhosts)} for role in ("producer", "consumer")
+        }
         config["warren:dr"] |= {
             "replicate": "both",
             "copies": [{"vhost": VHOST}],

@@ -166,9 +166,10 @@ def declare_vhosts(*names: str, users: tuple[str, ...] = ()) -> Callable[[Config
 
     def change(config: Config) -> None:
         topology = config["warren:topology"]
+        everywhere = {"vhosts": [*topology["vhosts"], *names]}
         topology["users"] = {
-            "producer": {"role": "producer"},
-            **{user: {"role": "consumer"} for user in ("consumer", *users)},
+            "producer": {"role": "producer", **everywhere},
+            **{user: {"role": "consumer", **everywhere} for user in ("consumer", *users)},
         }
         for name in names:
             topology["vhosts"][name] = {

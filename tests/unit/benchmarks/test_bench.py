@@ -15,7 +15,6 @@ from benchmarks.__main__ import evaluate_aims
 from benchmarks.cpu_usage import CpuLoad, RegionCpu, busy_share, usage_between
 from benchmarks.testbed import COPIED, FEDERATED, Testbed
 from warren.components.settings import parse
-from warren.components.topology.permissions import build_names_pattern
 from warren.lab.api import Lab
 from warren.lab.cgroups import CpuUsage
 from warren.lab.errors import LabError
@@ -30,9 +29,6 @@ def test_benchmark_stack_is_valid(queues: int) -> None:
     assert sorted(kinds) == ["copy", "federation"]
     vhost = settings.topology.vhosts["shop"]
     assert sum(queue.type == "quorum" for queue in vhost.queues.values()) == 3 + queues
-    assert len(build_names_pattern(list(vhost.queues))) <= 1024, (
-        "more than brokers take for the consumer's right"
-    )
 
 
 def test_cpu_throttled_region_is_named_as_the_bottleneck() -> None:

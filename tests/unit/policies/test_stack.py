@@ -180,14 +180,14 @@ def test_stream_satisfies_the_replication_rule() -> None:
     assert "queues-replicated" not in broken(*OTHERS, definitions(stream))
 
 
-def test_queue_named_like_a_linked_exchange_is_an_advisory_violation() -> None:
-    """Estates have such queues, and no queue can be renamed: nothing stops their `up`."""
+def test_queue_named_like_a_linked_exchange_violates_no_policy() -> None:
+    """The settings refuse it, unless the queue has `exposed_to_links`."""
     named = [{"vhost": "v", "name": "orders"}]
     content = copy_with_value(LINKED, "permissions.0.read", "^(orders)$")
     found = policies.find_violations(
         [definitions({**content, "exchanges": named, "queues": named})], False
     )
-    assert [(item.rule, item.level) for item in found] == [("link-shares-name", "advisory")]
+    assert found == []
 
 
 @pytest.mark.parametrize("name", stack_files.FILES)

@@ -76,6 +76,11 @@ class Queue(Model):
     single_active_consumer: bool = Field(
         default=False, description="Only one consumer at a time gets messages; others wait."
     )
+    exposed_to_links: bool = Field(
+        default=False,
+        description="Accepts that the user of a link can read and purge this queue, because the link "
+        "federates an exchange with the same name. Without it, such a queue is refused.",
+    )
     arguments: dict[str, Scalar] = Field(
         default_factory=dict,
         description="Additional arguments. They can't be changed once the queue exists.",

@@ -59,7 +59,7 @@ class Topology(Model):
         default_factory=dict,
         description="Generation of users' passwords, by user, including admin and monitoring; 1 by "
         "default. Raise it by one if a password may have leaked: the next `up` creates a new "
-        "one, and the old one is refused. See docs/security.md#leaked-secrets.",
+        "one, and closes the user's connections. See docs/security.md#leaked-secrets.",
     )
     limits: Limits = Field(
         default_factory=Limits, description="Default limits of users and vhosts."

@@ -32,7 +32,8 @@ class User(Model):
     )
     vhosts: list[VhostName] | None = Field(
         default=None,
-        description="Vhosts of a producer, consumer or monitoring user; all by default.",
+        description="Vhosts of a producer or consumer; required if the stack has several. A monitoring "
+        "user has all by default.",
     )
     permissions: dict[VhostName, Permission] = Field(
         default_factory=dict, description="Permissions of a user with role application, by vhost."

@@ -64,7 +64,7 @@ def deployed_stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     config["warren:broker"]["cookie_generation"] = 2
     config["warren:tls"] = {"link_generations": {"west": 2}}
     config["warren:topology"]["vhosts"]["audit"] = {}
-    config["warren:topology"]["users"] = {"till": {"role": "producer"}}
+    config["warren:topology"]["users"] = {"till": {"role": "producer", "vhosts": ["shop"]}}
     config["warren:topology"]["password_generations"] = {"till": 2}
     servers: dict[str, ApiServer] = {region: ReadyServer() for region in config["warren:regions"]}
     for region, server in servers.items():

@@ -138,6 +138,7 @@ stacks:
       west: { cloud: existing, context: lab-west }
     tls: { link_generations: { west: 2 }, server_generations: { west: 2 } }
     topology: &shop
+      users: {}
       vhosts:
         audit: &objects
           exchanges: { orders: { type: topic }, events: { type: topic }, spare: { type: topic } }

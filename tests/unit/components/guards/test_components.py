@@ -56,7 +56,10 @@ def make_estates(vhosts=("shop",), **dr):
             regions={"east": {"cloud": "existing"}, "west": {"cloud": "existing"}},
             providers={key: Provider(f"{name}-{key}") for key in ("east", "west")},
             dr={"primary": "east", **dr},
-            topology={"vhosts": {key: {} for key in (vhosts if name == "second" else ["own"])}},
+            topology={
+                "vhosts": {key: {} for key in (vhosts if name == "second" else ["own"])},
+                "users": {},
+            },
         )
 
 

@@ -136,7 +136,7 @@ def test_an_estates_secrets_and_outputs_name_no_undeployed_vhost_or_user():
     def write_estate(roles, *vhosts):
         topology = {
             "vhosts": {name: {"queues": {"work": {}}} for name in vhosts},
-            "users": {f"of-{name}": CONSUMER for name in vhosts},
+            "users": {f"of-{name}": CONSUMER | {"vhosts": list(vhosts)} for name in vhosts},
         }
         dr = roles | {"shape": "active-passive", "replicate": "queues"}
         return f"""

@@ -9,9 +9,9 @@ federation:
   east: &federated
     connections of link:east.west:1: 8
     rights of link:east.west:1:
-      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [ABC])?)$'
-      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [ABC])?)$'
-      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [ABC])?|orders|warren\.heartbeat)$'
+      - '^(federation: .+ -> (warren\-dev\-west)( [ABC])?)$'
+      - '^(federation: .+ -> (warren\-dev\-west)( [ABC])?)$'
+      - '^(federation: .+ -> (warren\-dev\-west)( [ABC])?|warren\.heartbeat|(?!warren[.]|federation: |amq[.])(?=.*(?:^orders$)).+)$'
     exchange warren.heartbeat: fanout
     # With reject-publish a full one would have the primary's publishers nacked, and after twenty cuts a
     # quorum queue would drop what it had handed out each time.
@@ -74,7 +74,9 @@ copy with bounds of its own:
       { max-age: 3600s, max-length-bytes: 20000000000, stream-max-segment-size-bytes: 500000000 }
 
 queue federation:
-  east: &reads { "connections of link:east.west:1": 4, "rights of link:east.west:1": [^$, ^$, ^(work)$] }
+  east:
+    connections of link:east.west:1: 4
+    rights of link:east.west:1: [^$, ^$, '^((?!warren[.]|federation: |amq[.])(?=.*(?:^work$)).+)$']
   west:
     federation-upstream east.queues:
       { prefetch-count: 1000, reconnect-delay: 5, ack-mode: on-confirm, trust-user-id: false,
@@ -83,7 +85,7 @@ queue federation:
     policy of queue work: { federation-upstream-set: east.queues }
 
 shovel that moves:
-  east: *reads
+  east: { "connections of link:east.west:1": 4, "rights of link:east.west:1": [^$, ^$, ^(work)$] }
   west:
     shovel warren.shovel.east.s:
       { src-queue: work, src-prefetch-count: 7, src-delete-after: 3, dest-queue: work }

@@ -103,7 +103,7 @@ def test_status_judges_a_new_kind_from_its_watch() -> None:
 def test_rights_of_one_user_and_vhost_are_merged() -> None:
     rights = [LinkPermission("u", "v", read=["a|b", "c"]), LinkPermission("u", "w", read=["a"])]
     found = assemble.merge_permissions(
-        [*rights, LinkPermission("u", "v", configure=["d"], read=["c"])]
+        [*rights, LinkPermission("u", "v", configure=["d"], read=["c"])], estate()
     )
     assert found == [
         {"user": "u", "vhost": "v", "configure": "^(d)$", "write": "^$", "read": "^(a|b|c)$"},

@@ -20,8 +20,6 @@ from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.topology.permissions import (
-    UNRESERVED_NAMES,
-    build_names_pattern,
     define_permissions,
 )
 
@@ -72,15 +70,12 @@ def test_builtin_exchange_counts_as_declared_if_it_is_a_bindings_source() -> Non
 def test_producer_may_write_only_to_bound_builtin_exchanges() -> None:
     user = dev()["topology"] | {"users": {"till": {"role": "producer"}}, "vhosts": {"v": BOUND}}
     topology = parse({**dev(), "links": [], "topology": user}, "dev").topology
-    (right,) = define_permissions("till", topology.users["till"], topology.vhosts)
-    assert right["write"] == r"^(amq\.topic|orders)$"
-    unlike = [f"{number}-{'x' * (number % 7)}-of-many" for number in range(300)]
-    wide = build_names_pattern(["amq.topic", *unlike])
-    assert wide.startswith(UNRESERVED_NAMES)
-    known = {
-        name: matches_pattern(wide, name) for name in ("amq.topic", "amq.direct", "warren.x", "any")
-    }
-    assert known == {"amq.topic": True, "amq.direct": False, "warren.x": False, "any": True}
+    (right,) = define_permissions("till", topology.users["till"], topology)
+    names = ("orders", "amq.topic", "amq.direct", "amq.default", "warren.x")
+    assert [name for name in names if matches_pattern(right["write"], name)] == [
+        "orders",
+        "amq.topic",
+    ]
 
 
 def test_every_link_kind_accepts_a_builtin_exchange() -> None:

@@ -62,12 +62,6 @@ def test_an_escaped_variable_still_plans_and_warns(pattern):
     assert warning in list_topology_warnings(parse(with_topic(pattern)).topology)
 
 
-def test_vhosts_of_an_administrator_warn():
-    user = {"role": "administrator", "vhosts": ["fleet"]}
-    values = copy_with_value(read_sample("topic-variables"), "topology.users.boss", user)
-    assert warn_of("topology.users.boss.vhosts: does not restrict", values)
-
-
 @pytest.mark.parametrize(
     ("broker", "is_open"),
     [

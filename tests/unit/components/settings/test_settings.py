@@ -8,7 +8,6 @@ import pytest
 
 from tests.support.dev_values import collect_errors, dev, dev_with_changes
 from warren.components.settings import SettingsError, parse
-from warren.components.settings.rules.warnings import list_warnings
 
 
 def test_dev_stack_parses() -> None:
@@ -31,22 +30,6 @@ def test_a_pair_of_regions_is_linked_once_in_a_vhost() -> None:
     values["links"].append({**values["links"][0], "exchanges": "orders"})
     with pytest.raises(SettingsError, match="combine both patterns in one link"):
         parse(values, "dev")
-
-
-def test_a_queue_with_the_name_of_a_carried_exchange_is_warned_of() -> None:
-    """The link's right to read the exchange is one to read and purge the queue; but estates have such
-    queues, and no queue can be renamed."""
-    values = dev()
-    vhost = values["topology"]["vhosts"]["shop"]
-    vhost["queues"]["orders"] = {}
-    (warning,) = list_warnings(parse(values, "dev"))
-    assert warning.startswith("topology.vhosts.shop.queues.orders: ")
-    assert "orders.work" in warning
-    # Not carried, or in another vhost: then no link has a right on the name.
-    vhost["exchanges"]["refunds"] = {}
-    vhost["queues"]["refunds"] = vhost["queues"].pop("orders")
-    values["topology"]["vhosts"]["other"] = {"queues": {"orders": {}}}
-    assert not list_warnings(parse(values, "dev"))
 
 
 @pytest.mark.parametrize(

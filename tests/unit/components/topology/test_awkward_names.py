@@ -12,6 +12,7 @@ from tests.support.dev_values import dev
 from tests.support.samples import mark_others_as_soak
 from tests.unit.components.estates import built
 from warren.components.settings import parse
+from warren.components.settings.models.topology.permissions import ALL_BUT_LINK_OBJECTS
 from warren.components.settings.models.topology.users import config_name, object_name
 
 AWKWARD = [
@@ -40,7 +41,7 @@ def stack(name):
         "vhosts": {
             name: {
                 "exchanges": {name: {}},
-                "queues": {name: {"max_length": 5}, f"{name}.dead": {}},
+                "queues": {name: {"max_length": 5, "exposed_to_links": True}, f"{name}.dead": {}},
                 "bindings": [{"exchange": name, "queue": name}],
                 "policies": {name: {"pattern": "dead$", "definition": {"max-length": 1}}},
             }
@@ -48,6 +49,11 @@ def stack(name):
         "users": {
             name: {"role": "producer", "password": "given"},
             f"{name}.reader": {"role": "consumer"},
+            # Beside it, the roles list their names.
+            "framework": {
+                "role": "application",
+                "permissions": {name: {"configure": ALL_BUT_LINK_OBJECTS}},
+            },
         },
     }
     ends = {"from": "east", "to": "west", "vhost": name}

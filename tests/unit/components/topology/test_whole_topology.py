@@ -36,11 +36,6 @@ def test_each_region_gets_what_is_declared_for_it() -> None:
     policy = {"vhost": "shop", "component": "operator_policy", "name": "bound", "value": value}
     assert policy in west["parameters"]
     assert policy not in east["parameters"]
-    writes = [
-        next(item["write"] for item in whole["permissions"] if item["user"] == "producer")
-        for whole in (east, west)
-    ]
-    assert ["reports" in pattern for pattern in writes] == [False, True]
 
 
 @pytest.mark.parametrize("region", ["east", "west"])

@@ -18,6 +18,7 @@ def east(replicas=3, locator=None, queue=None):
     values["broker"]["replicas"] = replicas
     values["broker"].setdefault("configuration", {})["queue_leader_locator"] = locator
     values["topology"]["vhosts"]["more"] = {"queues": {"work": queue or {}}}
+    values["topology"]["users"] = {}
     recording = record(lambda: build(parse(values, "dev")))
     conf = recording.find_one("kubernetes:core/v1:ConfigMap", "east-config").inputs["data"]
     brokers = recording.find_one("kubernetes:apps/v1:StatefulSet", "east").inputs["spec"]

@@ -1,0 +1,100 @@
+"""Patterns for "the declared names" that stay the same when a queue or an exchange is added.
+
+Since 4.3.9, RabbitMQ closes a user's connections at any change of its permission
+(`rabbit_auth_backend_internal:close_connections_on_change/4`), and a list of names soon exceeds the length of
+a pattern. So a pattern says what a declared name is not: reserved, or one that an application may declare.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+
+from warren.components.settings.models.broker.broker import Broker, enabled_protocols
+from warren.components.settings.models.topology.exchanges import exchanges_in_use
+from warren.components.settings.models.topology.permissions import NOTHING
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.rabbitmq.names import build_name_pattern, build_names_pattern
+from warren.components.settings.rabbitmq.patterns import find_pattern_error, may_match_pattern
+from warren.components.settings.rabbitmq.plugins import STREAM
+
+_RESERVED = "warren[.]|federation: |amq[.]"
+"""What the names of warren and RabbitMQ begin with. Permissions call the default exchange `amq.default`."""
+
+_ANY_NAME = "Any name"
+"""A pattern that matches this is taken to match all names."""
+
+_BACK_REFERENCE = re.compile(r"\\[1-9]")
+
+
+def list_application_patterns(
+    topology: Topology, vhost: str, brokers: Collection[Broker]
+) -> list[str]:
+    """Returns the patterns of the names that applications may declare in a vhost.
+
+    Args:
+        brokers: those of the vhost's regions. The rights of their logins from outside are not known.
+    """
+    if any(broker.authentication is not None for broker in brokers):
+        return [".*"]
+    rights = (user.permissions.get(vhost) for user in topology.users.values())
+    return sorted({right.configure for right in rights if right} - {NOTHING, ""})
+
+
+def build_selection_pattern(
+    names: Collection[str], excluded: Sequence[str], selector: str | None = None
+) -> str | None:
+    """Returns a pattern without anchors for the names, and for all others that only the stack can declare.
+
+    It lists only the names that are reserved or excluded.
+
+    Args:
+        excluded: patterns of names that it must not match, unless they are among `names`.
+        selector: a pattern that all the names match, and that the others have to match too.
+
+    Returns:
+        None if the excluded patterns leave no other name, or if one pattern can't contain them.
+    """
+    parts = [*excluded, selector or ""]
+    # Groups are numbered throughout a pattern.
+    if any(map(_BACK_REFERENCE.search, parts)) or _may_match_any(excluded, _ANY_NAME):
+        return None
+    pattern = f"(?!{_RESERVED})"
+    if excluded:
+        pattern += f"(?!.*(?:{'|'.join(excluded)}))"
+    if selector is not None:
+        pattern += f"(?=.*(?:{selector}))"
+    listed = [name for name in names if _may_match_any([f"^({_RESERVED})", *excluded], name)]
+    pattern += f".+|{build_name_pattern(listed)}" if listed else ".+"
+    return pattern if find_pattern_error(f"^({pattern})$") is None else None
+
+
+def _may_match_any(patterns: Sequence[str], name: str) -> bool:
+    return any(may_match_pattern(pattern, name) for pattern in patterns)
+
+
+def list_role_names(topology: Topology, vhost: str, role: str) -> list[str]:
+    """Returns the queues that a `consumer` may read, or the exchanges that a `producer` may publish to."""
+    content = topology.vhosts[vhost]
+    if role == "consumer":
+        return list(content.queues)
+    return [name for name, item in exchanges_in_use(content).items() if not item.internal]
+
+
+def build_role_pattern(
+    topology: Topology, vhost: str, role: str, brokers: Collection[Broker]
+) -> str:
+    """Returns `read` of a `consumer`, or `write` of a `producer`. It may be too long for RabbitMQ.
+
+    The pattern may match both queues and exchanges: a binding needs `read` and `write`, and neither role has
+    both. RabbitMQ itself refuses messages to an internal exchange. Only the stream protocol publishes
+    straight to a queue.
+    """
+    names = list_role_names(topology, vhost, role)
+    excluded = list_application_patterns(topology, vhost, brokers)
+    if role == "producer" and any(STREAM in enabled_protocols(broker) for broker in brokers):
+        queues = topology.vhosts[vhost].queues
+        if streams := [name for name, queue in queues.items() if queue.type == "stream"]:
+            excluded.append(build_names_pattern(streams))
+    pattern = build_selection_pattern(names, excluded)
+    return build_names_pattern(names) if pattern is None else f"^({pattern})$"
