@@ -64,7 +64,8 @@ def guard_component(
 ) -> Generator[pulumi.ResourceOptions]:
     """Guards a component as `guard_update` does, unless the component is in such a block already.
 
-    A component outside such a block also gets a safeguard, since its program may drop it.
+    An estate also gets a safeguard, and so does a cluster outside such a block: `pulumi destroy` and a
+    program that drops the component run no guard.
 
     Yields:
         The component's options: the caller's, with the guard.
@@ -73,16 +74,22 @@ def guard_component(
     guards = (getattr(item, "__self__", None) for item in opts.transformations or ())
     if outer := next((guard for guard in guards if isinstance(guard, UpdateCheck)), None):
         outer.authority = owner.authority
+    is_in_block = outer is not None or _mark_block in (opts.transformations or ())
+    if is_in_block:
         yield opts
-        return
-    if _mark_block in (opts.transformations or ()):
-        yield opts
-        return
-    with _guard(context, settings, owner) as options:
-        yield opts.merge(options)
+    else:
+        with _guard(context, settings, owner) as options:
+            yield opts.merge(options)
+    if owner.kind == "Estate" or not is_in_block:
+        _add_safeguard(owner, context, settings, opts)
+
+
+def _add_safeguard(
+    owner: Owner, context: Context, settings: Settings, opts: pulumi.ResourceOptions
+) -> None:
     is_estate = owner.kind == "Estate"
     if identity := get_identities().latest.get((ESTATE if is_estate else CLUSTER, owner.name)):
-        is_declined = all(
+        is_declined = settings.lab is not None or all(
             "protect" in region.model_fields_set and not region.protect
             for region in settings.regions.values()
         )

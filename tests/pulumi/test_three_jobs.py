@@ -158,7 +158,11 @@ def test_destroy_deletes_nothing_that_a_protected_stack_needs(team: Team) -> Non
     assert messages_in(team, "east", QUEUE) > 0
 
 
-def test_destroy_of_an_unprotected_stack_is_one_step(team: Team) -> None:
+def test_destroy_is_refused_until_every_region_declines_the_safeguard(team: Team) -> None:
+    team.run(f"{UP} --skip-preview")
+    assert "brokers-and-messages" in team.run("pulumi destroy --yes --skip-preview", code=None)
+    assert messages_in(team, "east", QUEUE) > 0
+    team.set_config({f"regions.{name}.protect": "false" for name in team.outputs.regions})
     team.run(f"{UP} --skip-preview")
     assert "all-messages-and-passwords" in team.run("pulumi destroy --yes")
     assert team.list_resources() == set()

@@ -170,8 +170,9 @@ class RegionBase(Model):
     )
     protect: bool = Field(
         default=False,
-        description="Protects clusters, volumes and encryption keys from deletion. To delete a region, "
-        "first run an `up` with protect: false.",
+        description="true protects clusters, volumes and encryption keys from deletion, also by `warren "
+        "down`; to delete a region, first run an `up` with protect: false. Except on the lab, `pulumi "
+        "destroy` is refused unless you have written false in every region.",
     )
     advertise: Advertise | None = Field(
         default=None,

@@ -156,4 +156,7 @@ def test_protection_depends_on_everything_and_can_be_lifted(deployed_stack):
     entries = json.loads((deployed_stack.directory / ".warren/dev/state.json").read_text())[
         "resources"
     ]
-    assert not [one for one in entries if one["protect"]]
+    [safeguard] = [one for one in entries if one["protect"]]
+    assert safeguard["urn"].endswith("::brokers-and-messages")
+    held = {one["urn"] for one in entries if one["custom"] and "providers" not in one["type"]}
+    assert held <= set(safeguard["dependencies"])
