@@ -82,7 +82,7 @@ test-smoke: venv
 test-brokers-quick: venv
 	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes tests/brokers/deployed/test_clients.py \
 		tests/brokers/deployed/test_logins.py \
-		tests/brokers/test_stream_readers.py tests/brokers/test_silent_broker.py \
+		tests/brokers/test_stream_readers.py tests/brokers/test_silent_broker.py tests/brokers/test_all_vhosts.py \
 		tests/brokers/test_promotion.py::test_switchover_undoes_no_change_that_is_still_on_its_way \
 		--ignore tests/brokers/links/test_links.py
 

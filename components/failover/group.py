@@ -10,6 +10,7 @@ import pulumi
 from warren.components.clouds.existing.given import name_missing_context
 from warren.components.failover.lost_clusters import check_lost_clusters, list_earlier_clusters
 from warren.components.failover.members import Members
+from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.hold.config_roles import check_config_roles
 from warren.components.hold.outage import declare_roles
 from warren.components.regions.region import RegionComponent, RegionResources
@@ -25,6 +26,7 @@ from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.peer_record import PeerRecord
 from warren.components.settings.models.region import Advertise, RegionBase
+from warren.components.settings.rules.replication import find_unsafe_exclusions
 from warren.components.settings.validation.model import Finding, Loc
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.shared.internals import get_internals
@@ -63,12 +65,15 @@ class FailoverGroup:
         others = [name for name in given.lost if name not in self._names]
         if others:
             values["lost"] = [name for name in given.lost if name in self._names]
-        self.dr = self._parse_roles(values)
+        parser = self._build_parser()
+        settings = parser.parse(values)
+        self.dr = settings.dr
         get_declarations().has_lost_region |= bool(given.lost)
         self._earlier_clusters = list_earlier_clusters()
         check_lost_clusters(others, self._names)
         check_config_roles(self.dr)
         declare_roles(self.dr, peers=self.peers).lost.update(others)
+        refuse_unsafe(find_unsafe_exclusions(settings), parser.refuse_paths)
 
     @property
     def regions(self) -> dict[str, RegionResources]:
@@ -118,14 +123,13 @@ class FailoverGroup:
             if name not in self._names:
                 yield ("peers", name), describe_undeclared("member", name, self._names)
 
-    def _parse_roles(self, arguments: Mapping[str, Any]) -> Dr:
+    def _build_parser(self) -> StackArguments:
         places: dict[str, Loc] = {key: ("dr", key) for key in Dr.model_fields}
         places["link_generations"] = ("tls", "link_generations")
         others = {"domain": DEFAULT_DOMAIN, "regions": self.describe_regions(), "dr": SHAPE}
-        parser = StackArguments(
+        return StackArguments(
             "Failover", "", FailoverArguments, places, others, ("dr",), names=KEY_NAMES
         )
-        return parser.parse(arguments).dr
 
 
 def describe_stand_in(

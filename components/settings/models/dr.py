@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Annotated, Literal
 
 from pydantic import Field
@@ -22,11 +22,16 @@ from warren.components.settings.values import Duration, Label, Regex, duration_m
 
 Shape = Literal["active-passive", "active-active", "none"]
 
+ALL_VHOSTS = ""
+"""The key of the patterns that hold in every vhost. No vhost has this name."""
+
+_VHOST = "Their vhost, which the stack need not declare. By default all vhosts."
+
 
 class Exclusion(Model):
-    """Queues that are not replicated."""
+    """Queues that are not replicated. Write `vhost`, `queues` or both."""
 
-    vhost: VhostName = Field(default="/", description="Their vhost. The stack need not declare it.")
+    vhost: VhostName | None = Field(default=None, description=_VHOST)
     queues: Regex | None = Field(
         default=None,
         description="Regular expression on queue names. By default the whole vhost stays out, with its "
@@ -37,10 +42,10 @@ class Exclusion(Model):
 class OrderedQueues(Model):
     """Quorum queues that keep their order through a promotion."""
 
-    vhost: VhostName = Field(default="/", description="Their vhost. The stack need not declare it.")
+    vhost: VhostName | None = Field(default=None, description=_VHOST)
     queues: Regex | None = Field(
         default=None,
-        description="Regular expression on queue names. By default all quorum queues of the vhost.",
+        description="Regular expression on queue names. By default all quorum queues.",
     )
 
 
@@ -215,24 +220,37 @@ def list_exclusions(dr: Dr, topology: Topology) -> dict[str, list[str] | None]:
 
     A queue that is declared in some of the regions only is among them: a promotion must not create it.
     """
-    patterns: dict[str, list[str]] = {}
-    for item in dr.exclude:
-        patterns.setdefault(item.vhost, []).extend([] if item.queues is None else [item.queues])
-    for name, vhost in topology.vhosts.items():
-        for queue, declared in vhost.queues.items():
-            if not all(is_in_region(declared, region) for region in dr.candidates):
-                patterns.setdefault(name, []).append(build_exact_pattern([queue]))
-    whole = {item.vhost for item in dr.exclude if item.queues is None}
-    return {
-        name: None if name in whole else vhost_patterns
-        for name, vhost_patterns in sorted(patterns.items())
-    }
+    # An exclusion of everything is refused, but not in a failover, for which the replicas have to stay.
+    selection = [
+        (item.vhost or ("/" if item.queues is None else None), item.queues) for item in dr.exclude
+    ]
+    selection += [
+        (name, build_exact_pattern([queue]))
+        for name, vhost in topology.vhosts.items()
+        for queue, declared in vhost.queues.items()
+        if not all(is_in_region(declared, region) for region in dr.candidates)
+    ]
+    return _group_by_vhost(selection)
 
 
 def group_queue_patterns(selection: Sequence[OrderedQueues]) -> dict[str, list[str] | None]:
     """Returns by vhost the patterns of a selection, or None for all queues of the vhost."""
-    patterns: dict[str, list[str]] = {}
-    for item in selection:
-        patterns.setdefault(item.vhost, []).extend([] if item.queues is None else [item.queues])
-    whole = {item.vhost for item in selection if item.queues is None}
-    return {name: None if name in whole else patterns[name] for name in sorted(patterns)}
+    return _group_by_vhost([(item.vhost, item.queues) for item in selection])
+
+
+def _group_by_vhost(
+    selection: Sequence[tuple[str | None, str | None]],
+) -> dict[str, list[str] | None]:
+    grouped: dict[str, list[str] | None] = {}
+    for vhost, pattern in selection:
+        # Brokers of 0.11.0 ignore ALL_VHOSTS. Until they restart, they must go on selecting in `/`.
+        for name in (ALL_VHOSTS, "/") if vhost is None else (vhost,):
+            earlier = grouped.get(name, [])
+            grouped[name] = None if pattern is None or earlier is None else [*earlier, pattern]
+    return dict(sorted(grouped.items()))
+
+
+def select_patterns(grouped: Mapping[str, Sequence[str] | None], vhost: str) -> list[str] | None:
+    """Returns the patterns that hold in a vhost, or None for all its queues."""
+    own, common = grouped.get(vhost, ()), grouped.get(ALL_VHOSTS, ())
+    return None if own is None or common is None else [*own, *common]

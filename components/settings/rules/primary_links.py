@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from warren.components.settings.models.dr import list_exclusions
+from warren.components.settings.models.dr import list_exclusions, select_patterns
 from warren.components.settings.models.links.base import PRIMARY, LinkBase, enumerate_links
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import VhostShovel, VhostUpstream
@@ -106,7 +106,8 @@ def _resolve_parameter[Parameter: (VhostShovel, VhostUpstream)](
 def _exports_replicated_queue(settings: Settings, vhost: str, shovel: VhostShovel) -> bool:
     """A returned region would send such a queue's messages that the new primary has sent already."""
     source = shovel.source
-    patterns = list_exclusions(settings.dr, settings.topology).get(source.vhost or vhost, [])
+    exclusions = list_exclusions(settings.dr, settings.topology)
+    patterns = select_patterns(exclusions, source.vhost or vhost)
     if shovel.regions is not None or shovel.destination.external is None or patterns is None:
         return False
     if source.queue is None:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any, Literal, Protocol, get_args
 
-from warren.components.settings.models.dr import Dr
+from warren.components.settings.models.dr import Dr, list_exclusions, select_patterns
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.topology.topology import (
     Topology,
@@ -222,9 +222,9 @@ def format_names(noun: str, names: Sequence[str]) -> str:
 
 def _find_unreplicated(dr: Dr, name: str, vhost: Vhost) -> Iterator[Gap]:
     """Yields a gap for each queue that the replication of queues does not take."""
-    patterns = [item.queues for item in dr.exclude if item.vhost == name]
+    patterns = select_patterns(list_exclusions(dr, Topology()), name)
     for queue, declared in vhost.queues.items():
-        if any(pattern is None or matches_pattern(pattern, queue) for pattern in patterns):
+        if patterns is None or any(matches_pattern(pattern, queue) for pattern in patterns):
             yield Gap(name, "excluded", (queue,))
         elif (cause := find_intrinsic_cause(vhost, queue)) not in (None, "expires", "stream"):
             yield Gap(name, cause, (queue,))

@@ -7,7 +7,7 @@ from itertools import permutations
 from typing import Any, cast
 
 from warren.components.settings.models.backup import Backup
-from warren.components.settings.models.dr import Dr, OrderedQueues
+from warren.components.settings.models.dr import Dr, OrderedQueues, list_exclusions
 from warren.components.settings.models.links.base import LinkBase, enumerate_links
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.stack import Settings
@@ -16,7 +16,7 @@ from warren.components.settings.models.topology.parameters import (
     UPSTREAM_PATTERN_KEY,
 )
 from warren.components.settings.models.topology.policies import Policy
-from warren.components.settings.models.topology.topology import is_in_region
+from warren.components.settings.models.topology.topology import Topology, is_in_region
 from warren.components.settings.models.topology.vhost import Vhost, VhostObject
 from warren.components.settings.rabbitmq.patterns import (
     find_pattern_error,
@@ -89,7 +89,7 @@ def validate_replication(settings: Settings) -> Iterator[Finding]:
         )
     for key, items in selections.items():
         for number, item in enumerate(items):
-            vhost = settings.topology.vhosts.get(item.vhost)
+            vhost = settings.topology.vhosts.get(item.vhost or "/")
             names = ("orders.work", *(vhost.queues if vhost else ()))
             yield from validate_match_time(("dr", *key, number, "queues"), item.queues or "", names)
             if isinstance(item, OrderedQueues) and _is_excluded(item, dr):
@@ -105,10 +105,32 @@ def _is_excluded(item: OrderedQueues, dr: Dr) -> bool:
     return any(one.vhost == item.vhost and one.queues in (None, item.queues) for one in dr.exclude)
 
 
+def find_unsafe_exclusions(settings: Settings) -> Iterator[Finding]:
+    """Reports exclusions without a vhost that end all replication, or that of synchronous queues."""
+    dr = settings.dr
+    synchronous = dr.synchronous.queues if dr.synchronous else []
+    for number, item in enumerate(dr.exclude):
+        if item.vhost is not None:
+            continue
+        if item.queues is None:
+            yield (
+                ("dr", "exclude", number),
+                "selects every queue of every vhost, so a standby would get no message; write the vhost "
+                "that stays out, such as vhost: /, or a pattern in queues",
+            )
+        elif any(other.queues == item.queues for other in synchronous):
+            yield (
+                ("dr", "exclude", number),
+                f"also leaves out the queues of {name_key('dr.synchronous')}, since it holds in all vhosts; "
+                "write the vhost that it is for, such as vhost: /",
+            )
+
+
 def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
     """Reports whatever fills a standby's queues: the primary would get those messages back as duplicates."""
     dr = settings.dr
-    whole = {item.vhost for item in dr.exclude if item.queues is None}
+    exclusions = list_exclusions(dr, Topology())
+    whole = {name for name, patterns in exclusions.items() if patterns is None}
     for number, link in enumerate_links(settings.links):
         follows = link.primary_end == "to" or has_primary_end(settings, link)
         fills_queues = link.kind != "copy" and not follows

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from warren.components.settings.models.dr import SynchronousQueues, list_exclusions
+from warren.components.settings.models.dr import SynchronousQueues, list_exclusions, select_patterns
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.suggestions import suggest_similar
@@ -25,7 +25,7 @@ def list_synchronous_warnings(settings: Settings) -> Iterator[str]:
     for number, item in enumerate(synchronous.queues):
         key = name_key("dr.synchronous.queues", number)
         vhosts = settings.topology.vhosts
-        if item.vhost not in vhosts:
+        if item.vhost is not None and item.vhost not in vhosts:
             yield (
                 f"{key}.vhost: the stack does not declare '{item.vhost}', and a wrong name protects "
                 f"nothing. Correct or declare it{suggest_similar(item.vhost, list(vhosts))}"
@@ -38,11 +38,14 @@ def list_synchronous_warnings(settings: Settings) -> Iterator[str]:
 
 
 def _list_uncovered_queues(item: SynchronousQueues, settings: Settings) -> Iterator[str]:
-    excluded = list_exclusions(settings.dr, settings.topology).get(item.vhost) or ()
-    for name, queue in settings.topology.vhosts[item.vhost].queues.items():
-        if not matches_pattern(item.queues or "", name):
-            continue
-        if queue.type != "quorum":
-            yield f"{name} ({queue.type})"
-        elif any(matches_pattern(pattern, name) for pattern in excluded):
-            yield f"{name} (not replicated)"
+    exclusions = list_exclusions(settings.dr, settings.topology)
+    for vhost in [item.vhost] if item.vhost else settings.topology.vhosts:
+        excluded = select_patterns(exclusions, vhost)
+        for name, queue in settings.topology.vhosts[vhost].queues.items():
+            if not matches_pattern(item.queues or "", name):
+                continue
+            shown = name if item.vhost else f"{vhost}/{name}"
+            if queue.type != "quorum":
+                yield f"{shown} ({queue.type})"
+            elif excluded is None or any(matches_pattern(pattern, name) for pattern in excluded):
+                yield f"{shown} (not replicated)"

@@ -166,5 +166,5 @@ def test_every_quorum_queue_is_protected_and_the_others_are_named():
 def test_ordered_queues_reach_the_plugin_only_if_there_are_any():
     shop = [{"vhost": "shop", "queues": pattern} for pattern in ("^a", "^b")]
     configuration = read_plugin_configuration(ordered=[*shop, {"queues": "^c"}, {}])
-    assert configuration["ordered"] == {"/": None, "shop": ["^a", "^b"]}
+    assert configuration["ordered"] == {"": None, "/": None, "shop": ["^a", "^b"]}
     assert "ordered" not in read_plugin_configuration()

@@ -159,12 +159,15 @@ def _describe_synchronous_changes(before: Spec, after: Spec) -> Iterator[Consequ
 
 
 def _list_uncovered_queues(
-    entries: Sequence[Sequence[str]], others: Sequence[Sequence[str]]
+    entries: Sequence[Sequence[str | None]], others: Sequence[Sequence[str | None]]
 ) -> Iterator[str]:
-    """Names the entries that the others do not cover. Each is a vhost with a pattern, or with "" for all."""
+    """Names the entries that the others do not cover.
+
+    Each is a vhost, or None for all, with a pattern, or "" for all queues.
+    """
     for vhost, pattern in entries:
-        if not any(name == vhost and other in ("", pattern) for name, other in others):
-            queues = f"quorum queues of vhost '{vhost}'"
+        if not any(name in (None, vhost) and other in ("", pattern) for name, other in others):
+            queues = f"quorum queues of vhost '{vhost}'" if vhost else "quorum queues of all vhosts"
             yield f"the {queues} that match '{pattern}'" if pattern else f"all {queues}"
 
 

@@ -38,7 +38,7 @@
                     left_out := [{binary(), binary() | queue()}], expiring := [queue()],
                     observed => [role_queue()], replication => replication()}.
 %% sources: the name of the link from each region with a replica here. excluded: by vhost, the patterns of the
-%% queues that are not replicated; null for all.
+%% queues that are not replicated; null for all. The patterns of the vhost <<>> hold in every vhost.
 -type replication() :: #{sources := #{binary() => binary()}, excluded := #{binary() => null | [binary()]}}.
 %% members: the regions that can be primary. exempt: only if the brokers have a watchdog, the users that it
 %% lets in while the region is closed. next_probe: the queue to use once that of `probe` is gone.

@@ -49,7 +49,9 @@ build_index(#{region := Region, copies := Copies, queues := Declared, left_out :
 decide_coverage({Vhost, Name}, Kind, #{excluded := Excluded}) ->
     Patterns = maps:get(Vhost, Excluded, []),
     IsAtMostOnce = is_at_most_once(Name),
-    LeftOut = Patterns =:= null orelse lists:any(fun(One) -> re:run(Name, One) =/= nomatch end, Patterns),
+    OfAllVhosts = maps:get(<<>>, Excluded, []),
+    LeftOut = Patterns =:= null
+        orelse lists:any(fun(One) -> re:run(Name, One) =/= nomatch end, Patterns ++ OfAllVhosts),
     if
         Kind =:= temporary; IsAtMostOnce -> ignored;
         LeftOut -> {none, left_out};

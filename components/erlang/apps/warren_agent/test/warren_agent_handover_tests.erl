@@ -153,10 +153,10 @@ replicas_are_links_on_the_pages_test() ->
 
 only_what_is_not_replicated_counts_as_unprotected_test() ->
     #{replication := Replication} = Config = config(),
-    Excluded = #{<<"private">> => null, <<"shop">> => [<<"^local">>]},
+    Excluded = #{<<"private">> => null, <<"shop">> => [<<"^local">>], <<>> => [<<"^cache">>]},
     Index = warren_agent_coverage:build_index(Config#{replication := Replication#{excluded := Excluded}}, ?E),
-    ?assertEqual([ignored, {none, classic}, {none, left_out}, {none, left_out}],
+    ?assertEqual([ignored, {none, classic}, {none, left_out}, {none, left_out}, {none, left_out}],
                  [warren_agent_coverage:decide_coverage({Vhost, Name}, Kind, Index)
                   || {Vhost, Name, Kind} <- [{<<"new">>, <<"q">>, quorum}, {<<"new">>, <<"q">>, classic},
-                                             {<<"private">>, <<"q">>, quorum},
+                                             {<<"private">>, <<"q">>, quorum}, {<<"new">>, <<"cache">>, quorum},
                                              {<<"shop">>, <<"local">>, quorum}]]).

@@ -45,7 +45,9 @@ ask_majority(Member) ->
 %% that are of another type or left out of the replication.
 -spec list_selected(warren_replication_config:config()) -> {[tuple()], [tuple()]}.
 list_selected(#{synchronous := #{queues := Selection}} = Config) ->
-    Records = [Record || Vhost := _ <- Selection, Record <- warren_replication_metadata:list_queues(Vhost),
+    Records = [Record || Vhost <- rabbit_vhost:list_names(),
+                         warren_replication_config:is_vhost_synchronous(Vhost, Config),
+                         Record <- warren_replication_metadata:list_queues(Vhost),
                          amqqueue:is_durable(Record), not amqqueue:is_auto_delete(Record),
                          {resource, _, _, Name} <- [amqqueue:get_name(Record)],
                          not warren_replication_config:is_reserved(Name)

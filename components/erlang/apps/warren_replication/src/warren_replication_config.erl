@@ -5,7 +5,7 @@
 
 -export([read/0, decode/1, add_linked/2, is_vhost_included/2, is_queue_included/3, is_ordered/2,
          is_backed_up/2, is_reserved/1, read_text/0, is_synchronous/2, is_selected/3, is_linked/3,
-         is_name_included/3, is_converting/2]).
+         is_name_included/3, is_converting/2, is_vhost_synchronous/2]).
 
 -export_type([config/0]).
 
@@ -21,6 +21,9 @@
 %% without_standby: `refuse` or `continue`. timeout: milliseconds after which a publish is rejected.
 -type synchronous() :: #{queues := selection(), without_standby := binary(), timeout := pos_integer()}.
 -type selection() :: #{binary() => all | [binary()]}.
+
+%% The key of a selection's patterns that hold in every vhost.
+-define(ALL_VHOSTS, <<>>).
 
 -spec read() -> none | config().
 read() ->
@@ -98,13 +101,22 @@ is_ordered(#{vhost := Vhost, name := Name, arguments := Arguments}, #{ordered :=
 is_synchronous({resource, Vhost, queue, Name}, #{synchronous := #{queues := Selection}} = Config) ->
     is_selected(Vhost, Name, Selection) andalso is_queue_included(Vhost, Name, Config).
 
+%% Says whether a vhost may have synchronous queues. Each publish asks.
+-spec is_vhost_synchronous(binary(), config()) -> boolean().
+is_vhost_synchronous(Vhost, #{synchronous := #{queues := Selection}} = Config) ->
+    is_map_key(Vhost, Selection)
+        orelse (is_map_key(?ALL_VHOSTS, Selection) andalso is_vhost_included(Vhost, Config));
+is_vhost_synchronous(_, _) -> false.
+
 -spec is_selected(binary(), binary(), selection()) -> boolean().
 is_selected(Vhost, Name, Selection) ->
-    case maps:get(Vhost, Selection, []) of
-        all -> true;
-        Patterns ->
-            lists:any(fun(Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= match end, Patterns)
-    end.
+    matches_any(Name, maps:get(Vhost, Selection, []))
+        orelse matches_any(Name, maps:get(?ALL_VHOSTS, Selection, [])).
+
+-spec matches_any(binary(), all | [binary()]) -> boolean().
+matches_any(_, all) -> true;
+matches_any(Name, Patterns) ->
+    lists:any(fun(Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= match end, Patterns).
 
 -spec is_backed_up(#{id := binary(), name := binary(), _ => _}, config()) -> boolean().
 is_backed_up(#{id := Id, name := Name}, #{backed_up := Pattern}) ->

@@ -88,10 +88,13 @@ can_reject(#{protocol := Protocol}) -> Protocol =:= amqp10 orelse Protocol =:= m
 %% A process calls it before it delivers messages.
 -spec prepare(binary(), Protocol :: atom()) -> ok.
 prepare(Vhost, Protocol) ->
-    case get({?MODULE, pending}) =:= undefined andalso warren_replication_sync_config:read() of
-        #{synchronous := #{queues := #{Vhost := _}}} = Config ->
-            put({?MODULE, pending}, true),
-            replace_state(fun(State) -> change_state(State, Protocol, Config) end);
+    maybe
+        undefined ?= get({?MODULE, pending}),
+        #{} = Config ?= warren_replication_sync_config:read(),
+        true ?= warren_replication_config:is_vhost_synchronous(Vhost, Config),
+        put({?MODULE, pending}, true),
+        replace_state(fun(State) -> change_state(State, Protocol, Config) end)
+    else
         _ -> ok
     end.
 

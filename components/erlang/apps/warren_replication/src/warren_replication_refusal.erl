@@ -62,8 +62,9 @@ read_gate() ->
 find_refusing(Vhost, Message) ->
     Gate = read_gate(),
     case Gate =/= open andalso warren_replication_sync_config:read() of
-        #{synchronous := #{queues := #{Vhost := _}}} = Config ->
-            [Name || Target <- warren_replication_routes:list_targets(Vhost, Message),
+        #{} = Config ->
+            [Name || warren_replication_config:is_vhost_synchronous(Vhost, Config),
+                     Target <- warren_replication_routes:list_targets(Vhost, Message),
                      #{type := quorum} <- [warren_replication_queues:find(Vhost, Target)],
                      Name <- [rabbit_misc:r(Vhost, queue, Target)],
                      Gate =:= all orelse lists:member(Name, Gate),
