@@ -630,10 +630,10 @@ class NameServerServiceArgs(TypedDict, total=False):
 
 
 class ExclusionArgs(TypedDict, total=False):
-    """Queues that are not replicated."""
+    """Queues that are not replicated. Write `vhost`, `queues` or both."""
 
-    vhost: str
-    """Their vhost. The stack need not declare it. Default: `"/"`."""
+    vhost: str | None
+    """Their vhost, which the stack need not declare. By default all vhosts. Default: `None`."""
 
     queues: str | None
     """Regular expression on queue names. By default the whole vhost stays out, with its definitions.
@@ -643,11 +643,11 @@ class ExclusionArgs(TypedDict, total=False):
 class OrderedQueuesArgs(TypedDict, total=False):
     """Quorum queues that keep their order through a promotion."""
 
-    vhost: str
-    """Their vhost. The stack need not declare it. Default: `"/"`."""
+    vhost: str | None
+    """Their vhost, which the stack need not declare. By default all vhosts. Default: `None`."""
 
     queues: str | None
-    """Regular expression on queue names. By default all quorum queues of the vhost. Default: `None`."""
+    """Regular expression on queue names. By default all quorum queues. Default: `None`."""
 
 
 class DrCopiesArgs(TypedDict, total=False):
@@ -1435,11 +1435,11 @@ class ShovelSourceArgs(TypedDict, total=False):
 class SynchronousQueuesArgs(TypedDict, total=False):
     """Quorum queues whose confirms wait for a standby."""
 
-    vhost: str
-    """Their vhost. The stack need not declare it. Default: `"/"`."""
+    vhost: str | None
+    """Their vhost, which the stack need not declare. By default all vhosts. Default: `None`."""
 
     queues: str | None
-    """Regular expression on queue names. By default all quorum queues of the vhost. Default: `None`."""
+    """Regular expression on queue names. By default all quorum queues. Default: `None`."""
 
 
 class TlsArgs(TypedDict, total=False):
@@ -2141,8 +2141,12 @@ class BackupArgs(TypedDict, total=False):
     Default: `"14d"`."""
 
     queues: str | None
-    """Replicated queues whose messages are backed up; null for none. None by default if `exchanges` leaves
-    anything out. Default: `".*"`."""
+    """Replicated queues whose messages are backed up; null for none, which a stack or a cluster without a
+    standby has to write. None by default if `exchanges` leaves anything out. Default: `".*"`."""
+
+    definitions_only: Sequence[str]
+    """A stack's further regions, which have applications and can't become primary. Their messages can't be
+    backed up, so a backup of messages is refused until it names them here. Default: empty."""
 
     exchanges: str | None
     """Exchanges whose messages are backed up, among those with a standby copy; null for definitions alone.
@@ -2733,8 +2737,9 @@ class ExistingRegionArgs(TypedDict, total=False):
     """Settings of this region's brokers, merged over warren:broker. Each of its keys has its own default."""
 
     protect: bool
-    """Protects clusters, volumes and encryption keys from deletion. To delete a region, first run an `up`
-    with protect: false. Default: `False`."""
+    """true protects clusters, volumes and encryption keys from deletion, also by `warren down`; to delete
+    a region, first run an `up` with protect: false. Except on the lab, `pulumi destroy` is refused
+    unless you have written false in every region. Default: `False`."""
 
     advertise: AdvertiseArgs | None
     """Overrides the load balancer's address, for NodePort or your own proxy. Default: `None`."""

@@ -113,7 +113,9 @@ class ClusterRequest:
         return settings
 
     def _find_unsafe(self) -> Iterator[Finding]:
-        yield from find_unsafe(self.own_settings)
+        # A member's own settings lack the standby that backs up its messages.
+        unjudged = {"backup": None} if self.objects.failover else {}
+        yield from find_unsafe(self.own_settings.model_copy(update=unjudged))
         for name, region in self.own_settings.regions.items():
             yield from find_replaced_load_balancer(name, region, name)
         if self.hosting and not self.objects.kubernetes:
@@ -145,10 +147,4 @@ class ClusterRequest:
             warnings = list_warnings(self.own_settings)
         if self.hosting and not self.objects.kubernetes:
             warnings += self.hosting.list_warnings()
-        backup = self.own_settings.backup
-        if backup and self.member is None and backup.queue_pattern:
-            warnings.append(
-                "backup: has no messages, since a standby backs those up; add one by `failover`, or write "
-                "queues: None in backup"
-            )
         return warnings

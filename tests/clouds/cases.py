@@ -72,7 +72,8 @@ def _make_base(cloud, key):
     if key.startswith("region.network.existing."):
         settings["network"] = {"existing": given["existing"]}
     if key.startswith("backup."):
-        return values({"here": settings}, backup={"to": {"managed": {cloud: given["buckets"]}}})
+        backup = {"to": {"managed": {cloud: given["buckets"]}}, "queues": None}
+        return values({"here": settings}, backup=backup)
     return values({"here": settings})
 
 

@@ -59,7 +59,7 @@ def settings():
         values(
             regions("east", "west", "lone"),
             monitoring={"kind": "own", "thresholds": {"drill_age": "90d"}},
-            backup={"to": {"volume": {"claim": "backups"}}},
+            backup={"to": {"volume": {"claim": "backups"}}, "definitions_only": ["lone"]},
             topology=TOPOLOGY,
             links=[{**link, "exchanges": "^posts$"}],
             dr={

@@ -114,8 +114,13 @@ class Backup(Model):
     )
     queues: Regex | None = Field(
         default=".*",
-        description="Replicated queues whose messages are backed up; null for none. None by default if "
-        "`exchanges` leaves anything out.",
+        description="Replicated queues whose messages are backed up; null for none, which a stack or a "
+        "cluster without a standby has to write. None by default if `exchanges` leaves anything out.",
+    )
+    definitions_only: list[Label] = Field(
+        default_factory=list,
+        description="A stack's further regions, which have applications and can't become primary. "
+        "Their messages can't be backed up, so a backup of messages is refused until it names them here.",
     )
     exchanges: Regex | None = Field(
         default=".*",

@@ -14,6 +14,7 @@ from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.exchanges import BUILT_IN_EXCHANGES
 from warren.components.settings.rabbitmq.patterns import validate_match_time
+from warren.components.settings.rules.copies_hooks import import_copies_settings
 from warren.components.settings.validation.model import Finding, Loc
 from warren.components.shared.argument_names import is_stack_shaped, name_key
 
@@ -34,6 +35,44 @@ def validate_backup(settings: Settings) -> Iterator[Finding]:
         if name not in settings.regions:
             regions = ", ".join(settings.regions)
             yield ("backup", "regions", name), f"is not a region; write one of {regions}"
+
+
+def find_unsaved_messages(settings: Settings) -> Iterator[Finding]:
+    """Reports a backup that selects messages, and would have none of the stack or of one region."""
+    if (backup := settings.backup) is None:
+        return
+    kinds = {link.kind for link in settings.links}
+    if "replication" in kinds and backup.queue_pattern:
+        yield from _find_regions_without_standby(settings, backup)
+    elif "copy" in kinds and import_copies_settings().has_backed_up_messages(settings, backup):
+        return
+    elif backup.queue_pattern:
+        standby, null = (
+            ("write dr.standby with dr.replicate: queues", "null")
+            if is_stack_shaped()
+            else ("pass a Failover as `failover`", "None")
+        )
+        yield (
+            ("backup", "queues"),
+            f"selects messages, but only a standby with a replica can back those up; {standby}, or write "
+            f"queues: {null} in backup to back up the definitions alone",
+        )
+    elif backup.exchanges is not None and "exchanges" in backup.model_fields_set:
+        yield (
+            ("backup", "exchanges"),
+            "matches no exchange that a standby keeps, so backups would have no messages; write "
+            f"{name_key('backup.queues')} in its place, or exchanges: null to back up the definitions alone",
+        )
+
+
+def _find_regions_without_standby(settings: Settings, backup: Backup) -> Iterator[Finding]:
+    alone = sorted(settings.regions.keys() - {*settings.dr.candidates, settings.bare_witness})
+    if sorted(set(backup.definitions_only)) != alone:
+        yield (
+            ("backup", "definitions_only"),
+            "has to name the regions whose messages are in no backup, since they have no standby; write "
+            f"definitions_only: [{', '.join(alone)}] in backup",
+        )
 
 
 def validate_storage(settings: Settings) -> Iterator[Finding]:

@@ -10,7 +10,9 @@ from collections.abc import Callable, Iterable, Iterator
 
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.rules.backup import find_unsaved_messages
 from warren.components.settings.rules.load_balancers import find_unsafe_load_balancers
+from warren.components.settings.rules.replication import find_unsafe_exclusions
 from warren.components.settings.rules.restrictions import find_unsafe_ingresses, find_unsafe_logins
 from warren.components.settings.rules.rights import (
     find_excess_rights,
@@ -24,6 +26,8 @@ _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
     find_unsafe_ingresses,
     find_unsafe_load_balancers,
     find_excess_rights,
+    find_unsaved_messages,
+    find_unsafe_exclusions,
 )
 
 

@@ -13,7 +13,6 @@ from warren.components.settings.rules.automatic import list_automatic_failover_w
 from warren.components.settings.rules.backup import list_identity_warnings
 from warren.components.settings.rules.certificates import list_certificate_warnings
 from warren.components.settings.rules.converted_queues import list_quorum_default_warnings
-from warren.components.settings.rules.copies_hooks import import_copies_settings
 from warren.components.settings.rules.dns_names import list_name_server_warnings
 from warren.components.settings.rules.external_dns import list_external_dns_warnings
 from warren.components.settings.rules.external_warnings import list_external_warnings
@@ -48,7 +47,7 @@ from warren.components.settings.validation.model import (
     format_warnings,
 )
 from warren.components.settings.validation.suggestions import suggest_similar
-from warren.components.shared.argument_names import is_stack_shaped, name_key
+from warren.components.shared.argument_names import name_key
 
 
 def list_warnings(settings: Settings) -> list[str]:
@@ -147,17 +146,6 @@ def _list_backup_warnings(settings: Settings) -> Iterator[str]:
     if backup is None:
         return
     yield from format_warnings((), list_identity_warnings(backup, settings.regions))
-    if not is_stack_shaped():  # a RabbitMQCluster has no standby copies
-        return
-    if backup.exchanges is None or (settings.dr.replicates_queues and backup.queue_pattern):
-        return
-
-    if not import_copies_settings().has_backed_up_messages(settings, backup):
-        remedy = "backup.queues" if settings.dr.replicates_queues else "dr.shape"
-        yield (
-            "backup.exchanges: matches no exchange that a standby keeps, so backups have no messages; "
-            f"write {remedy}, or null"
-        )
 
 
 def _list_broker_warnings(settings: Settings) -> Iterator[str]:

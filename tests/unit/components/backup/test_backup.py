@@ -12,7 +12,6 @@ from warren.components.backup.storage import resolve_storage_access
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.backup import BackupStorage
-from warren.components.settings.rules.warnings import list_warnings
 from warren.plan.comparison.consequences import ResourceChange, list_consequences
 
 ROLE = "arn:aws:iam::111122223333:role/backup"
@@ -153,12 +152,3 @@ def test_blob_storage_is_reached_in_the_regions_own_azure_cloud(place, written, 
 )
 def test_invalid_backup_settings_are_refused(backup, said):
     assert any(said in line for line in collect_errors(stack(**backup)))
-
-
-@pytest.mark.parametrize(
-    ("exchanges", "warned"), [("^orders$", False), ("^no$", True), (None, False)]
-)
-def test_backups_without_messages_are_warned_of(exchanges, warned):
-    assert (
-        "backups have no messages" in str(list_warnings(parse(stack(exchanges=exchanges), "dev")))
-    ) is warned

@@ -68,7 +68,8 @@ dr, ca = mq.Failover.from_config(), mq.CertificateAuthority("ca")
 east, west, asia = clusters = [
     mq.RabbitMQCluster(
         name, kubernetes=host, failover=None if name == "asia" else dr, authority=ca, domain="mq.test",
-        backup=read("backup"), backup_password="a secret", **read("broker"),
+        backup={"to": read("backup")["to"], "queues": None if name == "asia" else ".*"},
+        backup_password="a secret", **read("broker"),
     )
     for name, host in hosts.items()
 ]
@@ -115,7 +116,8 @@ def build_config(cloud, broker=None, **more):
         "naming": naming | NAMING.get(cloud, {}),
         "monitoring": {"kind": "own"},
         "backup": {
-            "to": {"managed": {"aws": "eu-north-1", "azure": "northeurope", "gcp": "europe-west1"}}
+            "to": {"managed": {"aws": "eu-north-1", "azure": "northeurope", "gcp": "europe-west1"}},
+            "definitions_only": ["asia"],
         },
         **more,
     }

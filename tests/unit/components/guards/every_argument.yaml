@@ -56,8 +56,8 @@ RabbitMQCluster:
     - authority=mq.CertificateAuthority("ca") -> refused, accept_loss=
     - failover=mq.Failover(primary="east", standby=["west"], peers=dict(west=dict(host="192.0.2.2", cluster_name="w"))) -> Job east-rollout
     - logins=login("b") after logins=login("a"), **LDAP -> Job east-rollout
-    - backup=dict(to=dict(volume=dict(claim="a"))), backup_password="first one" -> CronJob
-    - backup_password="second one" after backup_password="first one", backup=dict(to=dict(volume=dict(claim="a"))) -> Secret
+    - backup=dict(to=dict(volume=dict(claim="a")), queues=None), backup_password="first one" -> CronJob
+    - backup_password="second one" after backup_password="first one", backup=dict(to=dict(volume=dict(claim="a")), queues=None) -> Secret
     - kubernetes=aws.Cluster("north", api=API), opts=None -> hooked, Namespace east
     - domain="mq.example.org" -> CertRequest
     - storage_class="fast" -> Job east-prepare
@@ -238,7 +238,7 @@ Estate:
     - logins=login("b") after logins=login("a"), broker=dict(service=dict(allowed_sources=SOURCES), **LDAP) -> Job shop-east-rollout
     - external_passwords=dict(old="b") after external_passwords=dict(old="a"), external=dict(old=dict(uri="amqps://old.test", user="u")), topology=dict(vhosts=dict(shop=dict(upstreams=dict(far=dict(external="old"))))) -> Job
     - external_certificates=dict(old=pulumi.Output.secret("b")) after external_certificates=dict(old=pulumi.Output.secret("a")), external=dict(old=dict(uri="amqps://old.test", client_certificate=True)) -> Secret
-    - backup_password="second one" after backup_password="first one", backup=dict(to=dict(volume=dict(claim="a"))) -> Secret
+    - backup_password="second one" after backup_password="first one", backup=dict(to=dict(volume=dict(claim="a")), queues=None) -> Secret
     - prefixed=False -> refused, accept_loss=
     - [domain -> key, namespace -> key, shared_namespace -> key, production -> key, accept_loss -> key, regions -> key]
     - [links -> key, topology -> key, external -> key, migration -> key, dr -> key, tls -> key, broker -> key]

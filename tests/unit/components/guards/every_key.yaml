@@ -118,17 +118,6 @@ stacks:
   named:
     naming: { cloud: coredns }
 
-  saved:
-    backup:
-      to: { s3: { bucket: backups, endpoint: "https://s3.example.com:9000", secret_name: s3, namespace: s3 } }
-      regions: { east: { volume: { claim: backups } } }
-  saved-s3:
-    backup: { to: { s3: { bucket: backups, role_arn: "arn:aws:iam::123456789012:role/backup" } } }
-  saved-azure:
-    backup: { to: { azure: { account: backups, container: backups, client_id: &uuid 00000000-0000-4000-8000-000000000001 } } }
-  saved-gcs:
-    backup: { to: { gcs: { bucket: backups, service_account: backup@example-mq.iam.gserviceaccount.com } } }
-
   pair:
     namespace: rabbitmq
     accept_loss: []
@@ -150,6 +139,20 @@ stacks:
     regions: *two
     topology: *shop
     dr: { standby: [west], shape: active-passive, replicate: queues, exclude: [{ vhost: shop, queues: ^jobs$ }], ordered: [{ vhost: shop, queues: ^work$ }], synchronous: { queues: [{ vhost: shop, queues: ^work$ }], without_standby: refuse, timeout: 20s } }
+
+  saved:
+    regions: *two
+    dr: { standby: [west], shape: active-passive, replicate: queues }
+    backup:
+      queues: ^work$
+      to: { s3: { bucket: backups, endpoint: "https://s3.example.com:9000", secret_name: s3, namespace: s3 } }
+      regions: { east: { volume: { claim: backups } } }
+  saved-s3:
+    backup: { to: { s3: { bucket: backups, role_arn: "arn:aws:iam::123456789012:role/backup" } }, queues: null }
+  saved-azure:
+    backup: { to: { azure: { account: backups, container: backups, client_id: &uuid 00000000-0000-4000-8000-000000000001 } }, queues: null }
+  saved-gcs:
+    backup: { to: { gcs: { bucket: backups, service_account: backup@example-mq.iam.gserviceaccount.com } }, queues: null }
 
   voted:
     regions: { west: { cloud: existing, context: west }, north: { cloud: existing, context: north } }
@@ -179,7 +182,7 @@ stacks:
     naming: { cloud: aws, account: "123456789012" }
   saved-managed:
     regions: { east: *aws }
-    backup: { to: { managed: { aws: eu-north-1, azure: northeurope, gcp: europe-west1 } } }
+    backup: { to: { managed: { aws: eu-north-1, azure: northeurope, gcp: europe-west1 } }, queues: null }
   aws-checked:
     regions:
       east: { context: east, advertise: { host: 192.0.2.1 } }
@@ -309,6 +312,7 @@ changes:
   Tls.link_generations: { link_generations: { west: 3 } }
   Tls.server_generations: { server_generations: { west: 3 } }
   Backup.regions: { regions: REMOVED }
+  Backup.definitions_only: { definitions_only: [east], queues: null }
   User.permissions: { permissions: { audit: { read: ^work$ } } }
   User.topics: { topics: { shop: { events: {} } } }
   Migration.from: { from: new }

@@ -120,7 +120,7 @@ def read_deployed_storage(stack):
         mq.RabbitMQCluster(
             "east",
             allowed_sources=["10.0.0.0/8"],
-            backup={"to": {"s3": {"bucket": "made-up-backups"}}},
+            backup={"to": {"s3": {"bucket": "made-up-backups"}}, "queues": None},
             backup_password="made-up-backup-password",
         )
 
