@@ -52,7 +52,7 @@ def _define_role_rights(
     """Returns the least permissions for a user's role. Only administrators may declare objects, since the
     stack file has the topology.
     """
-    rights = dict.fromkeys(("configure", "write", "read"), NOTHING)
+    rights: Definition = dict.fromkeys(("configure", "write", "read"), NOTHING)
     match user.role:
         case "administrator":
             return dict.fromkeys(rights, ".*")

@@ -81,7 +81,7 @@ def test_intended_changes_pass_with_warnings(deployed_stack):
             "tls.link_generations.west": 3,
             "regions.east.broker.storage": "2Gi",
             "regions.west.storage_class": {"name": "fast"},
-            "topology.users": {"packer": {"role": "consumer"}},
+            "topology.users": {"packer": {"role": "consumer", "vhosts": ["shop"]}},
             "topology.password_generations": MISSING,
             "monitoring": MISSING,
             "accept_loss": ["ca"],

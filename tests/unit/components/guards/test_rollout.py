@@ -26,7 +26,7 @@ from warren.plan.offline import make_plan
 from warren.plan.state import StackState
 
 RESTART = {"broker.configuration.heartbeat": 20}
-NEW_USER = {"topology.users": {"late": {"role": "consumer"}}}
+NEW_USER = {"topology.users": {"late": {"role": "consumer", "vhosts": ["shop"]}}}
 PROMOTION = {"dr.primary": "west", "dr.standby": ["east"], "dr.epoch": 2}
 
 

@@ -44,6 +44,12 @@ def test_many_queues_do_not_open_those_of_an_application():
         assert not matches_pattern(pattern, "billing.invoices")
 
 
+def test_a_failover_with_an_overlong_list_still_gets_a_pattern_that_rabbitmq_accepts():
+    for pattern in define_patterns(MANY, [".*"]):
+        assert find_pattern_error(pattern) is None
+        assert all(matches_pattern(pattern, name) for name in MANY)
+
+
 NAMES = st.text("abA.é", min_size=1, max_size=4).filter(lambda name: name.strip("."))
 PATTERNS = st.sampled_from(
     ["^a", "b$", "^a|b", "^(a|b)[.]", "(?i)^a", r"^(.)\1", r"(b)\1", ".*", "^(?!a)", "é", "^$"]

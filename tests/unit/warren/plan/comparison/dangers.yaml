@@ -10,7 +10,7 @@
       service: { allowed_sources: [0.0.0.0/0] }, configuration: { max_message_size: 2048 } }
     warren:links: { 0: { ack_mode: no-ack } }
     warren:topology:
-      users: { producer: { role: administrator }, consumer: { role: consumer } }
+      users: { producer: { role: administrator, vhosts: null }, consumer: { role: consumer } }
       vhosts:
         audit: null
         shop:
@@ -77,10 +77,12 @@
     Queue 'shop/orders\.work': x-queue-type can't be changed from quorum to classic
 
 - stack: shop
+  before:
+    warren:topology: { users: { producer: { vhosts: [shop, audit] } } }
   change:
     warren:links: []
     warren:topology:
-      users: { producer: { role: producer, vhosts: [shop] }, consumer: { role: consumer } }
+      users: { producer: { vhosts: [shop] } }
       vhosts: { shop: { bindings: { 1: null } } }
   says: |
     Link east -> west \(vhost shop\) is removed: .*west is a standby: after a failover it lacks
@@ -167,7 +169,7 @@
       configuration: { max_message_size: 33554432 } }
     warren:dr: { primary: west, standby: [east], epoch: 2 }
     warren:topology:
-      users: { producer: { role: producer }, consumer: { role: consumer }, till: { role: producer } }
+      users: { producer: { role: producer }, consumer: { role: consumer }, till: { role: producer, vhosts: [fresh] } }
       vhosts:
         fresh: { exchanges: { a: {} }, queues: { a: {} } }
         shop:
