@@ -1403,12 +1403,12 @@ class ShovelEndArgs(TypedDict, total=False):
     """A queue that exists there. Default: `None`."""
 
     exchange: str | None
-    """An exchange that exists there. As a source it keeps no messages while the shovel is down, unless the
-    shovel leads from the stack to an external cluster. Default: `None`."""
+    """An exchange that exists there. As a source in an external cluster, it keeps no messages while the
+    shovel is down. Default: `None`."""
 
     routing_key: str | None
-    """With an exchange. Source: the binding key; by default `#`, and all that the exchange routes for a
-    copy to an external cluster. Destination: the routing key, that of each message by default. Default:
+    """With an exchange. Source: the binding key; by default `#`, and the keys of its bindings for a direct
+    exchange of the stack. Destination: the routing key, that of each message by default. Default:
     `None`."""
 
     address: str | None
@@ -1514,12 +1514,20 @@ class VhostUpstreamArgs(TypedDict, total=False):
 
     message_ttl: str | None
     """Age at which messages expire in the queue that the other cluster keeps for a federated exchange;
-    never by default. A deployed external upstream keeps this key, `expires` and `queue_type` as they
-    are. Default: `None`."""
+    never by default. A deployed external upstream keeps this key and `expires` as they are. Default:
+    `None`."""
 
     queue_type: Literal["classic", "quorum"] | None
-    """Type of the queue that the other cluster keeps for a federated exchange. By default quorum if it is
-    external, otherwise classic. Default: `None`."""
+    """Type of the queue that the other cluster keeps for a federated exchange. By default quorum. A
+    deployed upstream keeps its type. Default: `None`."""
+
+    max_backlog: str | None
+    """Without `external`: maximum size of the messages that wait for each federated exchange. By default
+    that of a link between regions. Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
     reconnect_delay: str
     """Delay before a failed link reconnects. Default: `"5s"`."""
@@ -1978,12 +1986,12 @@ class VhostShovelArgs(TypedDict, total=False):
     Without it, such a shovel gets a warning. Default: `False`."""
 
     message_ttl: str | None
-    """For a copy of an exchange to an external cluster: age at which waiting messages are dropped; never
-    by default. Default: `None`."""
+    """For a copy of an exchange of the stack: age at which waiting messages are dropped; never by default.
+    Default: `None`."""
 
     max_backlog: str | None
-    """For a copy of an exchange to an external cluster: maximum size of the waiting messages. By default
-    that of a link between regions. Default: `None`."""
+    """For a copy of an exchange of the stack: maximum size of the waiting messages. By default that of a
+    link between regions. Default: `None`."""
 
     overflow: Literal["reject-publish", "drop-head"]
     """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from warren.components.link_definitions import following, observers, orphaned_queues, roles
+from warren.components.link_definitions import following, local, observers, orphaned_queues, roles
 from warren.components.link_definitions.contract import (
     DefinitionAdditions,
     LinkContext,
@@ -30,6 +30,8 @@ def build_link_definitions(
     linked = following.list_linked_queues(region, links, stack)
     for vhost, patterns in stack.linked_queues.items():
         linked.setdefault(vhost, []).extend(patterns)
+    for vhost, pattern in local.list_replicated_backlogs(region, stack):
+        linked.setdefault(vhost, []).append(pattern)
     stack = replace(stack, linked_queues=linked)
     parts = [
         import_link_module(of_kind[0]).build_additions(region, of_kind, stack)
@@ -41,6 +43,7 @@ def build_link_definitions(
         parts.append(observers.build_additions(region, stack.fence, stack))
     if not stack.owner:  # otherwise the vhost's own owner declares these
         parts.append(orphaned_queues.build_additions(region, stack))
+        parts += local.build_additions(region, stack)
     return LinkDefinitions(
         users=define_link_users(region, links, stack),
         permissions=merge_permissions((one for part in parts for one in part.permissions), stack),

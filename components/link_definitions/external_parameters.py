@@ -52,7 +52,7 @@ class ExternalParameters:
     def define(self, vhost: str, name: str, item: VhostShovel | VhostUpstream) -> Definition:
         """Returns the parameter of a vhost's shovel or upstream."""
         if isinstance(item, VhostShovel):
-            if queue := item.name_outbound_queue(name):
+            if queue := item.name_outbound_queue(vhost, name):
                 source = ShovelEnd.model_construct(vhost=item.source.vhost, queue=queue)
                 item = item.model_copy(update={"source": source})
             return _define_parameter(vhost, "shovel", name, self._build_shovel(vhost, item))

@@ -33,16 +33,21 @@ def find_deployed_value(
     for instance, document in get_known_state().documents:
         for entry in document.get("parameters", ()) if instance in instances else ():
             identity = (name_running_component(entry["component"]), entry["vhost"], entry["name"])
-            if identity == wanted and _has_same_ends(parameter[1], item, entry["value"]):
+            if identity == wanted and _has_same_ends(parameter, item, entry["value"]):
                 return entry["value"]
     return None
 
 
-def _has_same_ends(name: str, item: VhostShovel | VhostUpstream, value: JsonMapping) -> bool:
+def _has_same_ends(
+    parameter: tuple[str, str], item: VhostShovel | VhostUpstream, value: JsonMapping
+) -> bool:
     if isinstance(item, VhostUpstream):
         return True
     source = (value.get("src-queue"), value.get("src-exchange"))
-    sources = [(item.source.queue, item.source.exchange), (item.name_outbound_queue(name), None)]
+    sources = [
+        (item.source.queue, item.source.exchange),
+        (item.name_outbound_queue(*parameter), None),
+    ]
     destination = (value.get("dest-queue"), value.get("dest-exchange"))
     return source in sources and destination == (item.destination.queue, item.destination.exchange)
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
-from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.models.topology.topology import Topology, list_local_backlogs
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import parse_quantity
 from warren.components.shared.quantities import format_size
@@ -31,7 +31,7 @@ def default_backlog_bytes(
     An eighth of the free disk space. More than four such queues share one half, since the rest is for
     applications and copies. So adding up to four links does not change the others.
     """
-    queues: Counter[str] = Counter()
+    queues = Counter({name: len([*list_local_backlogs(topology, name)]) for name in regions})
     for link in links:
         queues[link.from_] += link.count_backlog_queues(link.find_vhost(topology.vhosts))
     return {

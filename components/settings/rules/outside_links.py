@@ -75,7 +75,7 @@ def _describe_link(
     return OutsideFederation.model_construct(
         upstream=item,
         vhost=vhost,
-        exchanges=list(_list_federated_exchanges(declared, name)),
+        exchanges=list(list_federated_exchanges(declared, name)),
         queues=[
             key
             for key, queue in declared.queues.items()
@@ -85,8 +85,8 @@ def _describe_link(
     )
 
 
-def _list_federated_exchanges(vhost: Vhost, upstream: str) -> Iterator[str]:
-    """RabbitMQ federates no internal exchange."""
+def list_federated_exchanges(vhost: Vhost, upstream: str) -> Iterator[str]:
+    """Yields the declared exchanges that an upstream feeds. RabbitMQ federates no internal exchange."""
     matched = {
         name
         for policy in vhost.policies.values()

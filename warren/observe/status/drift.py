@@ -13,11 +13,10 @@ everything else.
 from __future__ import annotations
 
 import json
-import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Literal, cast
+from typing import Any, Literal
 
 from warren.clients.rabbitmq import Management, ManagementError
 from warren.clients.stack.region import ADMIN, FENCE_PARAMETER, api_path
@@ -25,6 +24,7 @@ from warren.components.shared.converted_queues import drop_conversion_arguments
 from warren.components.shared.json_types import JsonMapping
 from warren.observe.status import transient
 from warren.observe.status.overridden import find_overridden
+from warren.observe.status.preserved import adopt_backlog_limits, drop_queue_arguments
 
 Document = Mapping[str, Any]
 
@@ -119,9 +119,6 @@ LOCKED_OUT = Drift(
     "it does not exist or has another password, so other differences cannot be read",
 )
 
-_BACKLOG_POLICY = re.compile(r"warren\.(backlog\.|tee\.[^.]+\.shovel:)")
-_BACKLOG_LIMIT = "max-length-bytes"
-
 _SHOWN = 80
 """Characters of a value that are shown."""
 
@@ -171,8 +168,11 @@ def find_drift(declared: Document, live: Document) -> list[Drift]:
         declared: the region's declared definitions.
         live: the exported definitions; objects that an export omits may be added.
     """
-    declared, live = _drop_message_ttl(_drop_agent_limits(declared)), _drop_message_ttl(live)
-    declared = _adopt_backlog_limits(declared, live)
+    declared, live = (
+        drop_queue_arguments(_drop_agent_limits(declared)),
+        drop_queue_arguments(live),
+    )
+    declared = adopt_backlog_limits(declared, live)
     gone_vhosts = _find_missing_names(VHOSTS, declared, live)
     gone_users = _find_missing_names(USERS, declared, live)
     left = transient.find_absent_transients(declared, live)
@@ -243,38 +243,6 @@ def _drop_agent_limits(declared: Document) -> Document:
             for user in declared.get("users") or ()
         ],
     }
-
-
-def _drop_message_ttl(document: Document) -> Document:
-    """Leaves out the `message-ttl` of upstreams. The topology job keeps the one that an upstream has, since
-    its queues have it as an argument."""
-
-    def without(item: JsonMapping) -> JsonMapping:
-        value = item.get("value")
-        if not isinstance(value, Mapping):
-            return item
-        known = cast("Mapping[str, Any]", value)
-        return {**item, "value": {key: known[key] for key in known if key != "message-ttl"}}
-
-    return {**document, "parameters": [without(item) for item in document.get("parameters") or ()]}
-
-
-def _adopt_backlog_limits(declared: Document, live: Document) -> Document:
-    """Returns the declared document with the higher limits that the topology job has left to links'
-    backlogs (`warren_topology_backlogs.erl`)."""
-    limits = {
-        (item["vhost"], item["name"]): item["definition"].get(_BACKLOG_LIMIT, 0)
-        for item in live.get("policies") or ()
-        if _BACKLOG_POLICY.match(item["name"])
-    }
-
-    def adopt(item: JsonMapping) -> JsonMapping:
-        limit = limits.get((item["vhost"], item["name"]))
-        if limit is None or limit <= item["definition"].get(_BACKLOG_LIMIT, limit):
-            return item
-        return {**item, "definition": {**item["definition"], _BACKLOG_LIMIT: limit}}
-
-    return {**declared, "policies": [adopt(item) for item in declared.get("policies") or ()]}
 
 
 def _is_self_deleting(kind: _Section, item: JsonMapping) -> bool:

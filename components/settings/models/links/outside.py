@@ -72,7 +72,7 @@ class OutsideShovel(OutsideLink):
 
     @property
     def outbound_queue(self) -> str | None:
-        return self.shovel.name_outbound_queue(self.parameter[1])
+        return self.shovel.name_outbound_queue(*self.parameter)
 
     @property
     def max_backlog(self) -> str | None:

@@ -88,13 +88,13 @@ class ShovelEnd(Model):
     queue: ObjectName | None = Field(default=None, description="A queue that exists there.")
     exchange: ObjectName | None = Field(
         default=None,
-        description="An exchange that exists there. As a source it keeps no messages while the shovel is "
-        "down, unless the shovel leads from the stack to an external cluster.",
+        description="An exchange that exists there. As a source in an external cluster, it keeps no messages "
+        "while the shovel is down.",
     )
     routing_key: RoutingKey | None = Field(
         default=None,
-        description="With an exchange. Source: the binding key; by default `#`, and all that the "
-        "exchange routes for a copy to an external cluster. Destination: the routing key, that of each "
+        description="With an exchange. Source: the binding key; by default `#`, and the keys of its "
+        "bindings for a direct exchange of the stack. Destination: the routing key, that of each "
         "message by default.",
     )
     address: ObjectName | None = Field(
@@ -172,12 +172,12 @@ class VhostShovel(_Follower):
     )
     message_ttl: Lifetime | None = Field(
         default=None,
-        description="For a copy of an exchange to an external cluster: age at which waiting messages are "
+        description="For a copy of an exchange of the stack: age at which waiting messages are "
         "dropped; never by default.",
     )
     max_backlog: Bytes | None = Field(
         default=None,
-        description="For a copy of an exchange to an external cluster: maximum size of the waiting "
+        description="For a copy of an exchange of the stack: maximum size of the waiting "
         "messages. By default that of a link between regions.",
     )
     overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
@@ -215,7 +215,7 @@ class VhostShovel(_Follower):
             if key in self.model_fields_set and getattr(self, key) and not self.has_outbound_queue:
                 yield (
                     key,
-                    "has no effect unless an exchange is copied to a broker outside; remove it",
+                    "has no effect unless an exchange of the stack is copied; remove it",
                 )
         for name in self.properties:
             if name not in _AMQP_1_0_PROPERTIES:
@@ -240,17 +240,25 @@ class VhostShovel(_Follower):
 
     @property
     def has_outbound_queue(self) -> bool:
-        """Whether a queue keeps the copied messages while the external cluster is unreachable."""
+        """Whether a queue keeps the copied messages while the shovel is down."""
         is_copy = self.source.exchange is not None and not self.has_external_source
-        return is_copy and self.is_outside_link and not self._keeps_temporary_queue
+        return is_copy and not self._keeps_temporary_queue
 
-    def name_outbound_queue(self, name: str) -> str | None:
-        """Returns that queue, in the form of `ShovelLink.outbound_queue`, which the topology Job knows."""
+    def name_outbound_queue(self, vhost: str, name: str) -> str | None:
+        """Returns that queue, in the form of `ShovelLink.outbound_queue`, which the topology Job knows.
+
+        Args:
+            vhost: the shovel's own.
+            name: the shovel's.
+        """
         if not self.has_outbound_queue:
             return None
-        # A queue's name has up to 255 bytes, and a character up to four.
+        # A queue's name has up to 255 bytes, and a character up to four. A dot ends the target.
         short = shorten_name(name.removeprefix(LINK_PREFIX), 40)
-        return f"warren.tee.external-{self.destination.external}.shovel:{short}"
+        target = f"vhost_{shorten_name(vhost.replace('%', '%25').replace('.', '%2E'), 16)}"
+        if self.destination.external is not None:
+            target = f"external-{self.destination.external}"
+        return f"warren.tee.{target}.shovel:{short}"
 
     def keep_temporary_queue(self) -> Self:
         """Returns a copy without an outbound queue, and so without a backlog that follows the primary."""
@@ -289,14 +297,19 @@ class VhostUpstream(_Follower):
     message_ttl: Annotated[Duration, AfterValidator(_validate_message_ttl)] | None = Field(
         default=None,
         description="Age at which messages expire in the queue that the other cluster keeps for a federated "
-        "exchange; never by default. A deployed external upstream keeps this key, `expires` and `queue_type` "
-        "as they are.",
+        "exchange; never by default. A deployed external upstream keeps this key and `expires` as they are.",
     )
     queue_type: Literal["classic", "quorum"] | None = Field(
         default=None,
         description="Type of the queue that the other cluster keeps for a federated exchange. By default "
-        "quorum if it is external, otherwise classic.",
+        "quorum. A deployed upstream keeps its type.",
     )
+    max_backlog: Bytes | None = Field(
+        default=None,
+        description="Without `external`: maximum size of the messages that wait for each federated exchange. "
+        "By default that of a link between regions.",
+    )
+    overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
     reconnect_delay: _ReconnectDelay = Field(
         default="5s", description="Delay before a failed link reconnects."
     )
@@ -316,8 +329,12 @@ class VhostUpstream(_Follower):
     def is_outside_link(self) -> bool:
         return self.has_external_source
 
+    def find_errors(self) -> Iterator[Finding]:
+        for key in ("max_backlog", "overflow"):
+            if key in self.model_fields_set and self.has_external_source:
+                yield key, "only a policy in the external cluster can set it; remove it"
+
     def with_link_defaults(self) -> Self:
-        """Returns an external upstream with the defaults of a federation between regions."""
-        defaults = {"queue_type": "quorum"} if self.is_outside_link else {}
-        unset = {key: value for key, value in defaults.items() if key not in self.model_fields_set}
-        return self.model_copy(update=unset)
+        """Returns it with the queue type of a federation between regions, unless it has another."""
+        is_given = "queue_type" in self.model_fields_set
+        return self if is_given else self.model_copy(update={"queue_type": "quorum"})

@@ -175,6 +175,18 @@ def list_parameters_in_region(
                 yield name, key, item
 
 
+def list_local_backlogs(
+    topology: Topology, region: str
+) -> Iterator[tuple[str, str, VhostShovel | VhostUpstream]]:
+    """Yields the upstreams within a region's cluster, and the shovels that copy an exchange within it."""
+    for vhost, name, item in list_parameters_in_region(topology, region, primary=""):
+        if isinstance(item, VhostUpstream):
+            if not item.has_external_source:
+                yield vhost, name, item
+        elif item.has_outbound_queue and not item.is_outside_link:
+            yield vhost, name, item
+
+
 def needs_template(item: VhostShovel | VhostUpstream, *, can_be_primary: bool) -> bool:
     """Returns whether a region runs a shovel or upstream only while it is open.
 

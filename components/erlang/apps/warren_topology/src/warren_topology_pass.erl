@@ -22,6 +22,7 @@ run(Client, Declared, Before, #{remember := Remember, list_abandoned := ListAban
     Now = warren_topology_document:list_items(Declared),
     warren_topology_vhosts:restore_access(Client, Before ++ Now),
     warren_topology_checks:check_immutable(Client, Declared),
+    warren_topology_local_links:await_temporary_queues(Client, Declared, Pause),
     {EarlierDrains, Earlier} = lists:partition(fun warren_topology_drains:is_drain/1, Before),
     #{policies := Policies} = Plan =
         warren_topology_pruning:plan_removals(Client, add_other_users(Declared, Options), Earlier),
@@ -34,8 +35,10 @@ run(Client, Declared, Before, #{remember := Remember, list_abandoned := ListAban
                   warren_topology_document:list_replaced_templates(Before, Declared)),
     New = warren_topology_upstreams:list_new(Client, Declared),
     Unfinished = warren_topology_document:drop_finished_shovels(Declared, Before),
-    Wanted = warren_topology_backlogs:preserve_room(
-               Client, warren_topology_upstreams:preserve_expiries(Client, Unfinished)),
+    Wanted = lists:foldl(fun(Preserve, Document) -> Preserve(Client, Document) end, Unfinished,
+                         [fun warren_topology_upstreams:preserve_expiries/2,
+                          fun warren_topology_local_links:preserve_queue_types/2,
+                          fun warren_topology_backlogs:preserve_room/2]),
     Early = warren_topology_pruning:early_removals(Plan),
     Narrowed = warren_topology_narrowed:record_users(Client, Wanted, Earlier -- Now, Early),
     import_if_any(Client, warren_topology_fenced_users:preserve_limits(Client, Wanted)),
