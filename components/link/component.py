@@ -47,7 +47,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY, enumerate_links
 from warren.components.settings.models.topology.topology import Topology
-from warren.components.settings.rules.link_losses import describe_link_losses
+from warren.components.settings.rules.link_losses import find_link_losses
 from warren.components.settings.rules.load_balancers import list_obstacle_warnings
 from warren.components.settings.rules.private_networks import list_overlap_warnings
 from warren.components.settings.rules.rights import find_exposed_queues
@@ -140,6 +140,7 @@ class Link(pulumi.ComponentResource):
 
         clusters = [*list_clusters(self._source), *list_clusters(self._target)]
         by_region = {cluster.region: cluster for cluster in clusters}
+        self._refuse_losses(links, by_region, parser)
         generation = arguments.get("key_generation", 1)
         pairs = [LinkPair(link, by_region, vhost.topology, generation) for link in links]
         parser.refuse(finding for pair in pairs for finding in pair.validate_user())
@@ -154,7 +155,6 @@ class Link(pulumi.ComponentResource):
         get_declarations().links += zip(self._watched, links, strict=True)
         self._create_pairs(identity.name, declared.kind, pairs, admissions)
         self._warn_of_fixed_source()
-        self._warn_of_losses(links, by_region)
         self._finish_component(identity, clusters, pairs[0].user)
 
     def _create_pairs(
@@ -292,17 +292,20 @@ class Link(pulumi.ComponentResource):
             options = add_purpose(primary.as_reference.build_options(self), Purpose.NEEDED)
             OwnedDefinitions(f"{name}-notice-{primary.region}", args, options)
 
-    def _warn_of_losses(
-        self, links: Sequence[LinkBase], clusters: Mapping[str, RegionResources]
+    def _refuse_losses(
+        self,
+        links: Sequence[LinkBase],
+        clusters: Mapping[str, RegionResources],
+        parser: StackArguments,
     ) -> None:
         brokers = {name: cluster.facts.broker for name, cluster in clusters.items()}
-        warnings = (
-            text
-            for link in links
-            for text in describe_link_losses(link, self._vhost.topology, brokers)
-        )
-        for text in dict.fromkeys(warnings):
-            pulumi.log.warn(text, self)
+        with use_wording(parser.wording):
+            findings = [
+                finding
+                for link in links
+                for finding in find_link_losses(link, self._vhost.topology, brokers)
+            ]
+        refuse_unsafe(dict.fromkeys(findings), parser.refuse)
 
     def _warn_of_fixed_source(self) -> None:
         source = self._source

@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from warren.components.failover.group import describe_stand_in
+from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.link.external import ExternalLink
 from warren.components.regions.vhost_document import describe_region
 from warren.components.settings import Settings
@@ -18,6 +19,7 @@ from warren.components.settings.models.links.outside import (
 )
 from warren.components.settings.models.topology.parameters import VhostUpstream
 from warren.components.settings.rules.external_warnings import list_external_warnings
+from warren.components.settings.rules.link_losses import find_lossy_shovels
 from warren.components.settings.validation.model import Finding, Loc
 from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.names.external import LINK_PREFIX
@@ -36,6 +38,7 @@ _SHOVEL_OPTIONS = (
     "message_ttl",
     "max_backlog",
     "overflow",
+    "on_restart",
 )
 _OF_FEDERATION = ("exchanges", "prefetch", "reconnect_delay", "max_hops", "message_ttl")
 _USABLE = {
@@ -89,8 +92,11 @@ def _parse_shovel(
     fields = {key: getattr(declared, key) for key in declared.model_fields_set}
     topology = {"vhosts": {vhost: {**fields, "shovels": {link.name: ends}}}}
     others = {**parser.others, "topology": topology}
-    settings = replace(parser, places=places, root=root, others=others).parse(given)
+    parser = replace(parser, places=places, root=root, others=others)
+    settings = parser.parse(given)
     parser.refuse(_validate_mode(link, given))
+    with use_wording(parser.wording):
+        refuse_unsafe(find_lossy_shovels(settings.topology), parser.refuse_paths)
     shovel = settings.topology.vhosts[vhost].shovels[link.name]
     return settings, [
         OutsideShovel.model_construct(shovel=shovel, **common) for common in _describe_ends(link)

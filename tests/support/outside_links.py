@@ -59,7 +59,8 @@ def send(**arguments):
 
 
 def fetch(**arguments):
-    return "fetch", arguments
+    accepted = {"on_restart": "skip"} if "source_exchange" in arguments else {}
+    return "fetch", accepted | arguments
 
 
 def federate(exchanges="^orders$", **arguments):

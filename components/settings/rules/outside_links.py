@@ -31,7 +31,6 @@ from warren.components.settings.models.topology.vhost import Vhost, effective_po
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.rabbitmq.policy_selection import EXCHANGE, select_definition
 from warren.components.settings.rules.disk_budget import validate_disk_budget
-from warren.components.settings.rules.link_losses import describe_dropped_deliveries
 from warren.components.settings.rules.links import find_auto_delete_ends
 from warren.components.settings.rules.routing_loops import list_queue_readers, validate_link_routes
 from warren.components.settings.rules.topology import (
@@ -146,17 +145,10 @@ def list_outbound_copies(links: Sequence[OutsideLink]) -> list[OutsideShovel]:
 def list_shovel_warnings(settings: Settings, link: OutsideShovel) -> Iterator[str]:
     """Yields how a shovel may miss messages."""
     shovel = link.shovel
-    if link.is_inbound and shovel.source.exchange is not None:
-        yield (
-            "what is published while the shovel is disconnected is not copied, and of a direct exchange "
-            f"only the key '{shovel.source.routing_key or '#'}' is. To get all, move a queue that is "
-            "bound there"
-        )
     if link.is_inbound:
         return
     vhost = link.find_vhost(settings.topology.vhosts)
     for queue in link.drained_queues(vhost):
-        yield from describe_dropped_deliveries(vhost, queue)
         users = list_queue_readers(settings.topology, link.vhost, queue)
         if users and not shovel.shared:
             remedy = "shared: true" if is_stack_shaped() else "shared=True"

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.backup import find_unsaved_messages
+from warren.components.settings.rules.link_losses import find_lossy_links, find_lossy_shovels
 from warren.components.settings.rules.load_balancers import find_unsafe_load_balancers
 from warren.components.settings.rules.replication import find_unsafe_exclusions
 from warren.components.settings.rules.restrictions import find_unsafe_ingresses, find_unsafe_logins
@@ -22,6 +23,7 @@ from warren.components.settings.rules.rights import (
 from warren.components.settings.validation.model import Finding
 
 _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
+    find_lossy_links,
     find_unsafe_logins,
     find_unsafe_ingresses,
     find_unsafe_load_balancers,
@@ -30,10 +32,10 @@ _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
     find_unsafe_exclusions,
 )
 
-
 _TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = (
     find_unnamed_vhosts,
     find_restricted_administrators,
+    find_lossy_shovels,
 )
 
 

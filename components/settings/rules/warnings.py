@@ -17,10 +17,6 @@ from warren.components.settings.rules.dns_names import list_name_server_warnings
 from warren.components.settings.rules.external_dns import list_external_dns_warnings
 from warren.components.settings.rules.external_warnings import list_external_warnings
 from warren.components.settings.rules.fence import list_fence_warnings
-from warren.components.settings.rules.link_losses import (
-    list_link_loss_warnings,
-    list_local_shovel_warnings,
-)
 from warren.components.settings.rules.load_balancers import (
     list_annotation_warnings,
     list_obstacle_warnings,
@@ -59,8 +55,6 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_fence_warnings(settings),
         *list_synchronous_warnings(settings),
         *list_standby_warnings(settings),
-        *dict.fromkeys(list_link_loss_warnings(settings)),
-        *list_local_shovel_warnings(settings.topology),
         *list_series_warnings(settings),
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
@@ -101,7 +95,6 @@ def list_topology_warnings(topology: Topology) -> list[str]:
         *list_user_warnings(topology.users),
         *format_warnings(("topology",), find_idle_producers(topology)),
         *_list_binding_warnings(topology),
-        *list_local_shovel_warnings(topology),
     ]
 
 

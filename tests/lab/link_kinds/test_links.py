@@ -240,6 +240,7 @@ def test_a_shovel_reads_a_stream_into_an_exchange(three_regions: Links) -> None:
             shovel_link(
                 mode="copy",
                 source={"queue": LOG, "offset": "next"},
+                on_restart="skip",
                 destination={"exchange": SIDE},
             )
         ]
@@ -262,6 +263,7 @@ def test_stolen_link_certificate_reads_only_the_links_source(
             shovel_link(
                 mode="copy",
                 source={"queue": LOG, "offset": "next"},
+                on_restart="skip",
                 destination={"exchange": SIDE},
             ),
         ]

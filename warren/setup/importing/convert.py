@@ -107,6 +107,8 @@ def convert_to_stack(
     shovel_safety.drop_unused_clusters(values, source.clusters, notes)
     notes.drop_changes_of_omitted()
     final = parse(values, stack)
+    if shovel_safety.settle_shovel_losses(values, final, notes):
+        final = parse(values, stack)
     if any(namespace == final.namespace for _, namespace in source.clusters.own.services):
         notes.add_change(
             ("namespace",),

@@ -7,6 +7,10 @@ from typing import Any
 
 from warren.components.settings import Settings
 from warren.components.settings.models.topology.routing import reachable_nodes
+from warren.components.settings.rules.link_losses import (
+    choose_on_restart,
+    has_dropping_delivery_limit,
+)
 from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.definitions import section_items
 from warren.setup.importing.external_clusters import ExternalClusters
@@ -45,6 +49,33 @@ def _has_default_limit(vhost: JsonObject, name: str) -> bool:
             for policy in vhost.get("policies", {}).values()
         )
     )
+
+
+def settle_shovel_losses(values: JsonObject, settings: Settings, notes: Notes) -> bool:
+    """Writes what `find_lossy_shovels` would ask for. Returns whether the values have changed."""
+    topology, declared = settings.topology, mapping_at(values, "topology", "vhosts")
+    noted = len(notes.entries)
+    for own, vhost in topology.vhosts.items():
+        for key, shovel in vhost.shovels.items():
+            if outcome := choose_on_restart(topology, own, shovel):
+                declared[own]["shovels"][key]["on_restart"] = outcome
+                notes.add_change(
+                    ("topology", "vhosts", own, "shovels", key),
+                    f"may {outcome} messages after each disconnection, as in the old cluster",
+                )
+            name, queue = shovel.source.vhost or own, shovel.source.queue or ""
+            if not shovel.has_external_source and has_dropping_delivery_limit(
+                topology.vhosts[name], queue
+            ):
+                given = declared[name]["queues"][queue]
+                given.get("arguments", {}).pop("x-delivery-limit", None)
+                given["delivery_limit"] = -1
+                notes.add_change(
+                    ("topology", "vhosts", name, "queues", queue),
+                    "without its delivery limit: a shovel consumes the queue, and each of its reconnects "
+                    "counts as a delivery",
+                )
+    return len(notes.entries) > noted
 
 
 def drop_shovels_without_reader(

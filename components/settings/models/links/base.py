@@ -15,7 +15,6 @@ from pydantic import AfterValidator, Field, PrivateAttr
 from warren.components.settings.models.topology.users import VhostName
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.arguments import MAX_TTL_MS
-from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.values import Duration, Label, Seconds, duration_ms, parse_quantity
 
@@ -303,34 +302,11 @@ def enumerate_links(links: Sequence[LinkBase]) -> Iterator[tuple[int, LinkBase]]
 
 
 def find_consumer_hazard(vhost: Vhost, name: str) -> str | None:
-    """Returns why a link that consumes a declared queue would stop applications or lose messages; None if
-    neither.
-
-    By default a quorum queue drops a message after 20 deliveries. Each reconnect of a link redelivers its
-    unacknowledged messages; before 4.3, a full destination that returns a message counts too
-    (`rabbit_fifo.erl`, return_one).
-    """
+    """Returns why a link that consumes a declared queue would stop applications; None if it would not."""
     queue = vhost.queues[name]
     if queue.single_active_consumer or queue.arguments.get("x-single-active-consumer"):
         return (
             f"'{name}' has a single active consumer, so either the link or the application would get "
             "no messages. Exclude the queue, or remove its single_active_consumer"
         )
-    limited = (
-        queue.type != "quorum"
-        or queue.delivery_limit is not None
-        or queue.dead_letter_exchange is not None
-        or {"x-delivery-limit", "x-dead-letter-exchange"} & set(queue.arguments)
-        or any(
-            {"delivery-limit", "dead-letter-exchange"} & set(policy.definition)
-            and matches_pattern(policy.pattern, name)
-            for policy in vhost.policies.values()
-        )
-    )
-    if limited:
-        return None
-    return (
-        f"'{name}' has no delivery_limit, so RabbitMQ drops messages after 20 deliveries, and each "
-        "reconnect of the link counts as one. Write delivery_limit: -1 for that queue, or another "
-        "limit with a dead_letter_exchange"
-    )
+    return None

@@ -22,6 +22,7 @@ from warren.components.settings.models.topology.exchanges import (
 from warren.components.settings.models.topology.parameters import (
     OVERFLOW_DESCRIPTION,
     BacklogOverflow,
+    OnRestart,
 )
 from warren.components.settings.models.topology.routing import bindings_from
 from warren.components.settings.models.topology.vhost import Vhost
@@ -48,9 +49,7 @@ class ShovelSource(Model):
     offset: Literal["first", "last", "next"] | Annotated[int, Field(ge=0)] | Age | None = Field(
         default=None,
         description="Where to start in a stream: first, last (its last chunk), next (new messages), an "
-        "offset, or an age such as '2h'. A shovel that restarts begins there again: with first "
-        "or an offset, messages are delivered again; with last, next or an age, some may be "
-        "missed.",
+        "offset, or an age such as '2h'. A shovel that restarts begins there again: see on_restart.",
     )
 
     def find_errors(self) -> Iterator[Finding]:
@@ -100,6 +99,11 @@ class ShovelLink(LinkBase):
         "last start; or queue-length: after as many as were in the queue when it started, "
         "perhaps a few less with a prefetch over 1. `up` does not start it again; to run it "
         "again, change its name.",
+    )
+    on_restart: OnRestart | None = Field(
+        default=None,
+        description="Required for a stream as the source. Accepts what each restart of the shovel does: "
+        "repeat all messages since first or an offset, or skip some with last, next or an age.",
     )
     shared: bool = Field(
         default=False,
@@ -182,6 +186,8 @@ class ShovelLink(LinkBase):
                     )
         if self.source.queue in vhost.queues:
             yield from self._validate_source_queue(vhost, self.source.queue)
+        if self.on_restart is not None and self.source.offset is None:
+            yield "on_restart", "has no effect unless the source is a stream; remove it"
         source = find_exchange(vhost, self.source.exchange or "")
         if source is not None:
             yield from self._validate_source_exchange(

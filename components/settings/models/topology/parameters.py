@@ -73,6 +73,9 @@ OVERFLOW_DESCRIPTION = (
     "up; drop-head drops the oldest waiting messages."
 )
 
+OnRestart = Literal["repeat", "skip"]
+"""What the user accepts of a shovel that can't go on where it has stopped."""
+
 _ReconnectDelay = Annotated[Seconds, AfterValidator(_require_delay)]
 
 
@@ -181,6 +184,11 @@ class VhostShovel(_Follower):
         "messages. By default that of a link between regions.",
     )
     overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
+    on_restart: OnRestart | None = Field(
+        default=None,
+        description="Required for a stream, or an external cluster's exchange, as the source. Accepts that a "
+        "restart of the shovel repeats all messages since its offset, or skips those published meanwhile.",
+    )
     forward_headers: bool = Field(default=False, description="Adds the header x-shovelled.")
     timestamp_header: bool = Field(
         default=False, description="Adds the header x-shovelled-timestamp."

@@ -171,9 +171,10 @@ ShovelLink:
   arguments: source=east, target=west, vhost=shop, mode="copy", source_exchange="orders", destination_queue="work"
   rows:
     - *both
-    - source_queue="log", source_exchange=None, source_offset="next" -> Job link-west
+    - source_queue="log", source_exchange=None, source_offset="next", on_restart="skip" -> Job link-west
     - source_exchange="events" -> Job link-east
-    - source_offset="first" after source_queue="log", source_exchange=None, source_offset="next" -> Job link-west
+    - source_offset="first", on_restart="repeat" after source_queue="log", source_exchange=None, source_offset="next", on_restart="skip" -> Job link-west
+    - on_restart="skip", source_offset="next" after source_queue="log", source_exchange=None, source_offset="first", on_restart="repeat" -> Job link-west
     - destination_queue="jobs" -> Job link-west
     - destination_exchange="events", destination_queue=None -> Job link-west
     - destination_routing_key="a" after destination_exchange="events", destination_queue=None -> Job link-west

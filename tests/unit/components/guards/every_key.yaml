@@ -168,7 +168,7 @@ stacks:
       - { kind: queue-federation, from: east, to: west, vhost: shop, queues: ^jobs$ }
       - { kind: shovel, from: east, to: west, vhost: shop, name: a, mode: move, shared: true, source: { queue: work }, destination: { queue: work } }
       - { kind: shovel, from: east, to: west, vhost: shop, name: b, mode: copy, source: { exchange: amq.topic }, destination: { exchange: amq.topic } }
-      - { kind: shovel, from: east, to: west, vhost: shop, name: c, mode: copy, source: { queue: log, offset: first }, destination: { queue: log } }
+      - { kind: shovel, from: east, to: west, vhost: shop, name: c, mode: copy, on_restart: repeat, source: { queue: log, offset: first }, destination: { queue: log } }
 
   aws:
     regions:
@@ -306,7 +306,11 @@ changes:
   Broker.version: { version: "4.2", image: "rabbitmq:4.2-management" }
   OwnCertificate.issuer: { issuer: REMOVED, secret_name: own }
   Queue.durable: { durable: false, STACK: { broker: { version: "4.2", image: "rabbitmq:4.2-management" } } }
-  ShovelLink.mode: { mode: copy, shared: REMOVED, source: { queue: log, offset: first } }
+  ShovelLink.mode: { mode: copy, shared: REMOVED, on_restart: repeat, source: { queue: log, offset: first } }
+  ShovelLink.on_restart: { on_restart: skip, source: { offset: next } }
+  ShovelSource.offset: { offset: 5 }
+  VhostUpstream.max_backlog: { external: REMOVED, vhost: audit, max_backlog: 1Gi }
+  VhostUpstream.overflow: { external: REMOVED, vhost: audit, overflow: drop-head }
   Topology.password_generations: { password_generations: { till: 3 } }
   Tls.link_validity: { link_validity: 200d }
   Tls.link_generations: { link_generations: { west: 3 } }

@@ -160,56 +160,40 @@ def test_a_harmless_vhost_passes_a_users_test_without_a_false_warning(name, capl
     assert all(part in text for part, text in zip(expected, warnings, strict=True)), warnings
 
 
-_LINKED = """
+_PAIR = """
 ca, dr = mq.CertificateAuthority("ca"), mq.Failover(primary="east", standby=["west"], epoch=1)
 large = dict(max_message_size=2**27, consumer_timeout=21_600_000)
 east = cluster("east", on("east"), authority=ca, failover=dr, configuration=large, plugins=["rabbitmq_mqtt"])
 west = cluster("west", on("west"), authority=ca, failover=dr)
-asia = cluster("asia", on("asia"), authority=ca)
-queues = dict(outbox=dict(delivery_limit=3), inbox={})
-shop = mq.VirtualHost("shop", clusters=[east, west, asia], queues=queues)
-mq.ShovelLink(
-    "out", source=dr, target=asia, vhost=shop, mode="move", source_queue="outbox", destination_queue="inbox"
-)
 """
 _UNEQUAL = (
-    "'asia' takes messages of up to 16777216 bytes and 'east' of up to 134217728",
-    "the delivery limit in effect on 'outbox' is 3",
     "configuration.max_message_size: 16777216 is less than the 134217728 of the primary 'east'",
     "configuration.consumer_timeout: 1800000 is less than the 21600000 of the primary 'east'",
     "plugins: lacks rabbitmq_mqtt of the primary 'east'",
 )
 
 
-def test_components_warn_of_a_standby_and_a_link_that_take_less():
-    warnings = deploy(_LINKED).warnings
-    assert [sum(part in text for text in warnings) for part in _UNEQUAL] == [1] * 5, warnings
+def test_components_warn_of_a_standby_that_takes_less():
+    warnings = deploy(_PAIR).warnings
+    assert [sum(part in text for text in warnings) for part in _UNEQUAL] == [1] * 3, warnings
 
 
-def test_a_stack_file_warns_of_a_standby_and_a_link_that_take_less():
+def test_a_stack_file_warns_of_a_standby_that_takes_less():
     regions = {
         name: {"cloud": "existing", "context": name, "egress": [f"192.0.2.{number}/32"]}
-        for number, name in enumerate(("east", "west", "asia"), 1)
+        for number, name in enumerate(("east", "west"), 1)
     }
     large = {"max_message_size": 2**27, "consumer_timeout": 21_600_000}
     regions["east"]["broker"] = {"configuration": large, "plugins": ["rabbitmq_mqtt"]}
-    ends = {"source": {"queue": "outbox"}, "destination": {"queue": "inbox"}}
     values = {
         "domain": "rabbit.test",
         "regions": regions,
         "broker": {"service": {"allowed_sources": ["203.0.113.0/24"]}},
         "dr": {"primary": "east", "standby": ["west"], "shape": "active-passive"},
-        "links": [
-            {"kind": "shovel", "name": "out", "mode": "move", "from": "primary", "to": "asia"}
-            | ends
-        ],
-        "topology": {
-            "vhosts": {"/": {"queues": {"outbox": {"delivery_limit": 3}, "inbox": {}}}},
-            "users": {},
-        },
+        "topology": {"vhosts": {"/": {}}, "users": {}},
     }
     warnings = list_warnings(parse(values))
-    assert [sum(part in text for text in warnings) for part in _UNEQUAL] == [1] * 5, warnings
+    assert [sum(part in text for text in warnings) for part in _UNEQUAL] == [1] * 3, warnings
 
 
 @in_both_forms

@@ -55,7 +55,6 @@ REFUSALS = {
         ("direct exchange without bindings", COPY_OF_X, with_exchange(type="direct")),
         ("take messages away", COPY_OF_X, with_exchange(type="x-consistent-hash")),
         ("would copy nothing", {"in": fetch(source_exchange="jobs", destination_queue="work")}, {}),
-        ("has no delivery_limit", {"out": MOVE}, {"vhost": {"queues": {"work": {}}}}),
         (
             "is internal",
             {"in": fetch(source_queue="theirs", destination_exchange="x")},
@@ -188,7 +187,7 @@ def test_the_defaults_are_those_of_links_between_regions(form):
         "max_hops": {upstream["max-hops"]},
     }
     fields = FederationLink.model_fields | ShovelLink.model_fields
-    others = {"kind", "vhost", "shared", "max_backlog", *DEFAULTS_THAT_CANNOT_APPLY}
+    others = {"kind", "vhost", "shared", "max_backlog", "on_restart", *DEFAULTS_THAT_CANNOT_APPLY}
     optional = {key for key, field in fields.items() if not field.is_required()}
     assert found == {key: {fields[key].default} for key in optional - others}
     assert limits["max-length-bytes"] == DEFAULT_BACKLOG_BYTES
@@ -248,7 +247,8 @@ def test_a_deployed_federation_keeps_the_arguments_of_its_queue(form):
 @in_both_forms
 def test_a_released_loop_blocks_no_update_and_keeps_its_parameters(form):
     links = LOOP | {"jobs": federate("^jobs$")}
-    before = deploy_by_release(COMMITS["0.8.0"], write_program(form, links, roles=PAIR))
+    released = links | {"in": ("fetch", MIRROR)}  # without `on_restart`
+    before = deploy_by_release(COMMITS["0.8.0"], write_program(form, released, roles=PAIR))
     after = before.prepare_next().run(write_program(form, links, roles=PAIR))
     assert list_warnings(after, "an endless loop")
     assert list_warnings(after, "add the same shovel under another name")

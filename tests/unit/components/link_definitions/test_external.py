@@ -138,7 +138,6 @@ def old(**keys):
         ({"shovels": {"s": shovel(OUT, {"queue": "nope"})}}, "s.destination.queue: "),
         ({"shovels": {"s": shovel(OUT, {"external": "nope"})}}, "s.destination.external: "),
         ({"shovels": {"s": shovel(OUT, OUT)}}, "s.destination: leads back"),
-        ({"shovels": {"s": shovel({"queue": "orders.work"}, OUT)}}, "has no delivery_limit"),
         ({"shovels": {"warren.s": shovel(OUT, THEIRS)}}, "reserved for warren"),
         ({"upstreams": {"east": {"external": "old"}}}, "links use the names of regions"),
         (policy(".*"), "p.pattern: would also federate"),

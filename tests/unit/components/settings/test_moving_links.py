@@ -7,8 +7,6 @@ from typing import Any
 import pytest
 
 from tests.unit.components.settings.routes import collect_route_errors, federation, queues, shovel
-from warren.components.settings.models.links.base import find_consumer_hazard
-from warren.components.settings.models.topology.vhost import Vhost
 
 
 @pytest.mark.parametrize(
@@ -17,7 +15,6 @@ from warren.components.settings.models.topology.vhost import Vhost
         (queues("a", "b", queues="^none$"), "queues", "matches no queue"),
         (queues("a", "b", queues="^log$"), "queues", "'log' is a stream"),
         (queues("a", "b", queues="^one$"), "queues", "single active consumer"),
-        (queues("a", "b", queues="^counted$"), "queues", "Write delivery_limit: -1"),
         (
             shovel("a", "b", "queue counted", "queue work"),
             "source.queue",
@@ -94,27 +91,3 @@ def test_a_pair_may_have_links_of_several_kinds() -> None:
         collect_route_errors(federation("a", "b"), shovel("b", "a", "queue bills", "queue bills"))
         == []
     )
-
-
-@pytest.mark.parametrize(
-    "said",
-    [
-        {"delivery_limit": 50},
-        {"dead_letter_exchange": "orders"},
-        {"arguments": {"x-delivery-limit": -1}},
-        {"type": "classic"},
-    ],
-)
-def test_queue_with_an_explicit_delivery_limit_or_dead_lettering_is_a_safe_source(
-    said: dict[str, Any],
-) -> None:
-    vhost = Vhost.model_validate({"exchanges": {"orders": {}}, "queues": {"q": said}})
-    assert find_consumer_hazard(vhost, "q") is None
-
-
-def test_policy_delivery_limit_makes_a_safe_source() -> None:
-    policy = {"pattern": "^q", "definition": {"delivery-limit": 40}}
-    queues = {"q": {}, "other": {}}
-    vhost = Vhost.model_validate({"queues": queues, "policies": {"p": policy}})
-    assert find_consumer_hazard(vhost, "q") is None
-    assert find_consumer_hazard(vhost, "other") is not None

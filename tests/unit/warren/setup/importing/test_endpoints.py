@@ -12,6 +12,7 @@ from tests.unit.warren.setup.importing.conversion import ONE_REGION, parameter
 from tests.unit.warren.setup.importing.generated import URI
 from warren.components.link_definitions.external import add_external_definitions
 from warren.components.settings import parse
+from warren.components.settings.rules.link_losses import find_lossy_shovels
 from warren.components.topology import LinkDefinitions
 from warren.errors import WarrenError
 
@@ -54,6 +55,37 @@ def test_no_generated_uri_gets_another_host_vhost_or_password(write, declared):
             assert read_uri(values[f"p{number}"][key], vhost) == read_uri(uri, vhost)
         else:
             assert any(f"p{number}" in what for what in found.left_out)
+
+
+def test_shovels_that_would_be_refused_as_lossy_are_imported_so_that_they_pass(write):
+    local = {"src-uri": "amqp://", "dest-uri": "amqp://", "dest-exchange": "amq.direct"}
+    queues = {
+        "log": {"x-queue-type": "stream"},
+        "out": {"x-queue-type": "quorum", "x-delivery-limit": 3},
+    }
+    found = import_parameters(
+        write,
+        parameter(
+            "shovel",
+            "log",
+            local | {"src-queue": "log", "src-consumer-args": {"x-stream-offset": "first"}},
+        ),
+        parameter("shovel", "out", local | {"src-queue": "out"}),
+        parameter(
+            "shovel", "far", local | {"src-uri": "amqp://u:p@far.example", "src-exchange": "news"}
+        ),
+        queues=[
+            {"vhost": "/", "name": name, "durable": True, "arguments": given}
+            for name, given in queues.items()
+        ],
+    )
+    shovels = found.vhosts["/"]["shovels"]
+    assert {name: one.get("on_restart") for name, one in shovels.items()} == {
+        "log": "repeat",
+        "out": None,
+        "far": "skip",
+    }
+    assert list(find_lossy_shovels(parse(found.values).topology)) == []
 
 
 def test_two_passwords_of_one_user_stay_two(write):
