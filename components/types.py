@@ -816,6 +816,10 @@ class FederationLinkArgs(_FederationLinkArgs, total=False):
     """Regular expression on exchange names. No queue may have the name of one of them. It covers an
     exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$."""
 
+    follow_primary: bool
+    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
+    false the link carries only what is published in the source itself. Default: `True`."""
+
     prefetch: int
     """Messages in flight; bounds the rate to prefetch / round trip. Default: `1000`."""
 
@@ -1354,6 +1358,10 @@ class QueueFederationLinkArgs(_QueueFederationLinkArgs, total=False):
     """Regular expression on queue names. Messages are moved, not copied. Only quorum and classic queues,
     without a single active consumer."""
 
+    follow_primary: bool
+    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
+    false the link carries only what is published in the source itself. Default: `True`."""
+
     prefetch: int
     """Unacknowledged messages in transit, which consumers in `from` can't get meanwhile. It limits the
     rate to prefetch / round trip time. Default: `1000`."""
@@ -1428,8 +1436,7 @@ class ShovelSourceArgs(TypedDict, total=False):
 
     offset: Literal["first", "last", "next"] | int | str | None
     """Where to start in a stream: first, last (its last chunk), next (new messages), an offset, or an age
-    such as '2h'. A shovel that restarts begins there again: with first or an offset, messages are
-    delivered again; with last, next or an age, some may be missed. Default: `None`."""
+    such as '2h'. A shovel that restarts begins there again: see on_restart. Default: `None`."""
 
 
 class SynchronousQueuesArgs(TypedDict, total=False):
@@ -1997,6 +2004,11 @@ class VhostShovelArgs(TypedDict, total=False):
     """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
     up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
+    on_restart: Literal["repeat", "skip"] | None
+    """Required for a stream, or an external cluster's exchange, as the source. Accepts that a restart of
+    the shovel repeats all messages since its offset, or skips those published meanwhile. Default:
+    `None`."""
+
     forward_headers: bool
     """Adds the header x-shovelled. Default: `False`."""
 
@@ -2046,9 +2058,17 @@ class ShovelLinkArgs(_ShovelLinkArgs, total=False):
     queue-length: after as many as were in the queue when it started, perhaps a few less with a prefetch
     over 1. `up` does not start it again; to run it again, change its name. Default: `"never"`."""
 
+    on_restart: Literal["repeat", "skip"] | None
+    """Required for a stream as the source. Accepts what each restart of the shovel does: repeat all
+    messages since first or an offset, or skip some with last, next or an age. Default: `None`."""
+
     shared: bool
     """Allows mode: move from a queue that applications may consume. Each message then goes to either an
     application or the shovel, at random. Default: `False`."""
+
+    follow_primary: bool
+    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
+    false the link carries only what is published in the source itself. Default: `True`."""
 
     prefetch: int
     """Messages in flight; bounds the rate to prefetch / round trip. Default: `1000`."""
@@ -3155,6 +3175,10 @@ class FederationLinkKeywords(TypedDict, total=False):
     """Regular expression on exchange names. No queue may have the name of one of them. It covers an
     exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$."""
 
+    follow_primary: bool
+    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
+    false the link carries only what is published in the source itself. Default: `True`."""
+
     prefetch: int
     """Messages in flight; bounds the rate to prefetch / round trip. Default: `1000`."""
 
@@ -3202,8 +3226,7 @@ class ShovelLinkKeywords(TypedDict, total=False):
 
     source_offset: Literal["first", "last", "next"] | int | str | None
     """Where to start in a stream: first, last (its last chunk), next (new messages), an offset, or an age
-    such as '2h'. A shovel that restarts begins there again: with first or an offset, messages are
-    delivered again; with last, next or an age, some may be missed. Default: `None`."""
+    such as '2h'. A shovel that restarts begins there again: see on_restart. Default: `None`."""
 
     destination_queue: str | None
     """A declared queue. Messages lose their routing key. Default: `None`."""
@@ -3223,9 +3246,17 @@ class ShovelLinkKeywords(TypedDict, total=False):
     queue-length: after as many as were in the queue when it started, perhaps a few less with a prefetch
     over 1. `up` does not start it again; to run it again, change its name. Default: `"never"`."""
 
+    on_restart: Literal["repeat", "skip"] | None
+    """Required for a stream as the source. Accepts what each restart of the shovel does: repeat all
+    messages since first or an offset, or skip some with last, next or an age. Default: `None`."""
+
     shared: bool
     """Allows mode: move from a queue that applications may consume. Each message then goes to either an
     application or the shovel, at random. Default: `False`."""
+
+    follow_primary: bool
+    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
+    false the link carries only what is published in the source itself. Default: `True`."""
 
     prefetch: int
     """Messages in flight; bounds the rate to prefetch / round trip. Default: `1000`."""

@@ -10,6 +10,7 @@ import pulumi
 from warren.components.external_broker import ExternalBroker
 from warren.components.failover.failover import Failover
 from warren.components.failover.group import FailoverGroup, describe_stand_in
+from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.link_definitions.external_login import ExternalLogin
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
@@ -20,6 +21,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY
 from warren.components.settings.models.region import RegionBase
+from warren.components.settings.rules.primary_links import can_follow_primary
 from warren.components.settings.rules.private_networks import is_reached_privately
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.open_ranges import has_overlap, list_uncovered_ranges
@@ -43,6 +45,33 @@ def list_clusters(end: End) -> list[RegionResources]:
     if isinstance(end, RegionResources):
         return [end]
     return [end.regions[name] for name in sorted(end.dr.candidates)]
+
+
+def has_standby(source: End, target: End) -> bool:
+    """Returns whether the source is one cluster that has or is a standby, and the target is none of those."""
+    return (
+        isinstance(source, RegionResources)
+        and can_follow_primary(source.settings)
+        and source.region in source.facts.candidates
+        and not any(one.region in source.facts.candidates for one in list_clusters(target))
+    )
+
+
+def find_failover(
+    source: RegionResources, target: End, vhost: VhostDefinitions
+) -> FailoverGroup | None:
+    """Returns the Failover of a link's source; None if it could not be the source in its place."""
+    group = vhost.groups.get(source.region)
+    if group is None:  # an estate's region
+        dr = source.settings.dr
+        group = FailoverGroup({"primary": dr.primary, "standby": dr.standby, "exclude": dr.exclude})
+        members = {name: vhost.clusters.get(name) for name in dr.candidates}
+        group.clusters |= {
+            key: one for key, one in members.items() if isinstance(one, RabbitMQCluster)
+        }
+    if any(validate_ends(group, target, vhost)):
+        return None
+    return None if any(validate_roles(find_roles(group, target), target, vhost)) else group
 
 
 def find_roles(source: End, target: End) -> Dr | None:
@@ -127,7 +156,7 @@ def check_admission(pair: LinkPair, parser: StackArguments) -> pulumi.Output[obj
             for cidr in missing
         ]
         if uncovered:
-            parser.refuse(("source", text) for text in texts)
+            refuse_unsafe((("source", text) for text in texts), parser.refuse)
         # The target may arrive from its egress, if the advertised host leads through a firewall.
         for text in texts:
             pulumi.log.warn(f"{parser.component}({parser.name!r}): source: {text}")

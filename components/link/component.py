@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, ClassVar, Unpack, cast
 
@@ -18,11 +18,14 @@ from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.hold.outage import get_outage
 from warren.components.hold.outputs import hold_output
 from warren.components.hold.purposes import Purpose, add_purpose
+from warren.components.link.checks import refuse_fixed_source, refuse_losses, warn_of_obstacles
 from warren.components.link.clusters import (
     End,
     check_admission,
     describe_region,
+    find_failover,
     find_roles,
+    has_standby,
     list_clusters,
     restore_primary,
     unwrap_argument,
@@ -40,19 +43,15 @@ from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
 from warren.components.regions.region import RegionResources
 from warren.components.roles.agent import build_agent_configuration
-from warren.components.settings import Settings
+from warren.components.settings import SettingsError
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.models.arguments import FederationLinkArguments, ShovelLinkArguments
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY, enumerate_links
 from warren.components.settings.models.topology.topology import Topology
-from warren.components.settings.rules.link_losses import find_link_losses
-from warren.components.settings.rules.load_balancers import list_obstacle_warnings
-from warren.components.settings.rules.private_networks import list_overlap_warnings
 from warren.components.settings.rules.rights import find_exposed_queues
 from warren.components.settings.validation.model import Loc, Model
-from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.inputs import as_input
 from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.sdk_internals import list_children
@@ -73,21 +72,6 @@ _KEY_NAMES = {
     "dr.replicate": "the replication",
 }
 """What messages say in place of the stack file's keys."""
-
-
-def _warn_of_obstacles(parser: StackArguments, settings: Settings, vhost: VhostDefinitions) -> None:
-    neighbours = [
-        frozenset((one, other))
-        for one, other in itertools.combinations(vhost.regions, 2)
-        if vhost.regions[one].cloud.provider is vhost.regions[other].cloud.provider
-    ]
-    names = {f"regions.{region}.broker.": f"{region}." for region in settings.regions}
-    with use_wording(Wording(parser.component, names)):
-        for text in (
-            *list_obstacle_warnings(settings),
-            *list_overlap_warnings(settings, neighbours),
-        ):
-            pulumi.log.warn(f"{parser.component}({parser.name!r}): {text}")
 
 
 class Link(pulumi.ComponentResource):
@@ -134,19 +118,26 @@ class Link(pulumi.ComponentResource):
         roles = find_roles(self._source, self._target)
         parser.refuse(validate_roles(roles, self._target, vhost))
         identity = claim_identity(self._token, parser.name, opts, _CERTIFICATE)
-        links = self._parse_arguments(identity.name, parser, arguments, roles or vhost.roles)
+        source = self._source
+        links = self._follow_primary(identity.name, parser, arguments)
+        if not links:
+            if has_standby(source, self._target):
+                arguments = {**arguments, "follow_primary": False}
+            links = self._parse_arguments(identity.name, parser, arguments, roles or vhost.roles)
         refuse_unsafe(find_exposed_queues(links, vhost.topology), vhost.refuse_paths)
         get_vhost_links(vhost).add_own(links, parser, is_deployed=bool(identity.urns))
 
         clusters = [*list_clusters(self._source), *list_clusters(self._target)]
         by_region = {cluster.region: cluster for cluster in clusters}
-        self._refuse_losses(links, by_region, parser)
+        refuse_losses(parser, links, by_region, vhost.topology)
         generation = arguments.get("key_generation", 1)
         pairs = [LinkPair(link, by_region, vhost.topology, generation) for link in links]
         parser.refuse(finding for pair in pairs for finding in pair.validate_user())
         admissions = [check_admission(pair, parser) for pair in pairs]
 
         declared = restore_primary(links[0])
+        if isinstance(source, RegionResources):
+            declared = declared.model_copy(update={"from_": source.region})
         inputs = declared.model_dump(mode="json", by_alias=True, exclude_unset=True)
         self._register_component(identity, inputs, opts)
         vhost.links[identity.name] = declared
@@ -154,8 +145,30 @@ class Link(pulumi.ComponentResource):
         self._watched = [pair.watched for pair in pairs]
         get_declarations().links += zip(self._watched, links, strict=True)
         self._create_pairs(identity.name, declared.kind, pairs, admissions)
-        self._warn_of_fixed_source()
         self._finish_component(identity, clusters, pairs[0].user)
+
+    def _follow_primary(
+        self, name: str, parser: StackArguments, arguments: Mapping[str, Any]
+    ) -> list[LinkBase]:
+        """Takes the source's Failover as the source, if it has one, and returns the links; otherwise none."""
+        source, target = self._source, self._target
+        is_single_run = arguments.get("delete_after") not in (None, "never")
+        if is_single_run or arguments.get("follow_primary") is False:
+            return []
+        if isinstance(source, FailoverGroup) or not has_standby(source, target):
+            return []
+        if group := find_failover(source, target, self._vhost):
+            # The second parse reports what is wrong with the arguments.
+            with suppress(SettingsError):
+                links = self._parse_arguments(name, parser, arguments, find_roles(group, target))
+                if links[0].primary_end:
+                    self._source = group
+                    return links
+        self._parse_arguments(
+            name, parser, {**arguments, "follow_primary": False}, self._vhost.roles
+        )
+        refuse_fixed_source(parser, source.region)
+        return []
 
     def _create_pairs(
         self,
@@ -269,7 +282,7 @@ class Link(pulumi.ComponentResource):
         parser = replace(parser, unreported=[*parser.unreported, *counted])
         settings = replace(parser, others=others, names=names | _KEY_NAMES).parse(arguments)
         links = [link for at, link in enumerate_links(settings.links) if at == number]
-        _warn_of_obstacles(parser, settings.model_copy(update={"links": links}), vhost)
+        warn_of_obstacles(parser, settings.model_copy(update={"links": links}), vhost)
         return links
 
     def _tell_primary(self, name: str, revision: Mapping[str, Any]) -> None:
@@ -291,32 +304,6 @@ class Link(pulumi.ComponentResource):
             )
             options = add_purpose(primary.as_reference.build_options(self), Purpose.NEEDED)
             OwnedDefinitions(f"{name}-notice-{primary.region}", args, options)
-
-    def _refuse_losses(
-        self,
-        links: Sequence[LinkBase],
-        clusters: Mapping[str, RegionResources],
-        parser: StackArguments,
-    ) -> None:
-        brokers = {name: cluster.facts.broker for name, cluster in clusters.items()}
-        with use_wording(parser.wording):
-            findings = [
-                finding
-                for link in links
-                for finding in find_link_losses(link, self._vhost.topology, brokers)
-            ]
-        refuse_unsafe(dict.fromkeys(findings), parser.refuse)
-
-    def _warn_of_fixed_source(self) -> None:
-        source = self._source
-        if isinstance(source, FailoverGroup) or source.settings.dr.shape != "active-passive":
-            return
-        if source.region in source.facts.candidates:
-            pulumi.log.warn(
-                f"carries only what is published in {source.region}, so nothing while another cluster is the "
-                "primary. To follow a failover, pass the Failover as the source",
-                self,
-            )
 
 
 def get_watched_links(link: Link) -> Sequence[WatchedLink]:
@@ -349,7 +336,7 @@ class FederationLink(Link):
 
         Args:
             source: the cluster in which messages are published. Its `allowed_sources` must let the target in.
-                A `Failover` stands for whichever member is the primary.
+                A `Failover`, or a member of one, stands for whichever member is the primary.
             target: the cluster that runs the link, or a `Failover`. It needs the source's `authority`.
             vhost: a vhost of both clusters.
         """
@@ -389,7 +376,7 @@ class ShovelLink(Link):
         Args:
             name: also the shovel's name in RabbitMQ.
             source: the cluster that messages come from. Its `allowed_sources` must let the target in. A
-                `Failover` stands for whichever member is the primary.
+                `Failover`, or a member of one, stands for whichever member is the primary.
             target: the cluster that runs the shovel, or a `Failover`. It needs the source's `authority`.
                 A shovel to an `ExternalBroker` runs in its source.
             vhost: a vhost of both clusters.

@@ -177,7 +177,7 @@ class VhostDefinitions:
         without_failover = [
             refer_to(cluster).facts
             for name, cluster in self.clusters.items()
-            if name not in self._groups
+            if name not in self.groups
         ]
         warn_of_omitted_regions(without_failover, component)
         with use_wording(self._parser.wording):
@@ -206,17 +206,17 @@ class VhostDefinitions:
     def _index_clusters(self, clusters: Sequence[Cluster]) -> None:
         self.clusters = {refer_to(cluster).name: cluster for cluster in clusters}
         self.regions: dict[str, RegionResources] = {}
-        self._groups: dict[str, FailoverGroup] = {}
+        self.groups: dict[str, FailoverGroup] = {}
         for name, cluster in self.clusters.items():
             if isinstance(cluster, RabbitMQCluster):
                 self.regions[name] = get_internals(cluster)
                 if cluster.failover is not None:
-                    self._groups[name] = get_internals(cluster.failover)
+                    self.groups[name] = get_internals(cluster.failover)
 
     def _validate(
         self, passwords: Mapping[str, object], lenders: Mapping[str, VhostDefinitions | None]
     ) -> None:
-        omitted = OmittedMembers(self.vhost, self.clusters, self._groups.values())
+        omitted = OmittedMembers(self.vhost, self.clusters, self.groups.values())
         self._elsewhere = omitted.elsewhere
         self._parser.refuse(
             [

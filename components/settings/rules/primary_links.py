@@ -27,6 +27,43 @@ def has_primary_end(settings: Settings, link: LinkBase) -> bool:
     return PRIMARY in (link.from_, link.to) and PRIMARY not in settings.regions
 
 
+def means_primary(settings: Settings, link: LinkBase) -> bool:
+    """Returns whether a link names a source that stands for the primary, since it has or is a standby."""
+    candidates = settings.dr.candidates
+    return (
+        getattr(link, "follow_primary", False)
+        and not link.primary_end
+        and can_follow_primary(settings)
+        and PRIMARY not in settings.regions
+        and link.from_ in candidates
+        and link.to not in (*candidates, PRIMARY)
+        and not any(link.find_obstacles_to_following("from"))
+    )
+
+
+def imply_primary(settings: Settings) -> Settings:
+    """Returns the settings with `primary` as the source of the links that mean it; the same if none does."""
+    if not any(means_primary(settings, link) for link in settings.links):
+        return settings
+    links = [
+        link.model_copy(update={"from_": PRIMARY}) if means_primary(settings, link) else link
+        for link in settings.links
+    ]
+    return settings.model_copy(update={"links": links})
+
+
+def find_fixed_sources(settings: Settings) -> Iterator[Finding]:
+    """Reports the links that mean the primary, in a stack that would be invalid if they followed it."""
+    for number, link in enumerate_links(settings.links):
+        if means_primary(settings, link):
+            yield (
+                ("links", number, "from"),
+                f"'{link.from_}' stands for the primary, but not all such links can follow a failover. Write "
+                "from: primary, which says why not, or follow_primary: false to carry only what is "
+                f"published in '{link.from_}'",
+            )
+
+
 def validate_primary_links(settings: Settings) -> Iterator[Finding]:
     """Reports the links that can't follow the primary."""
     for number, link in enumerate_links(settings.links):
@@ -122,20 +159,14 @@ def _exports_replicated_queue(settings: Settings, vhost: str, shovel: VhostShove
 
 
 def list_failover_warnings(settings: Settings) -> Iterator[str]:
-    """Says what a failover does to each link that names one of the regions that can become primary."""
+    """Says what a failover does to each link whose target is a region that can become primary."""
     if not can_follow_primary(settings):
         return
     candidates = settings.dr.candidates
     for number, link in enumerate_links(settings.links):
         if link.primary_end or not link.list_routes(link.find_vhost(settings.topology.vhosts)):
             continue
-        if link.from_ in candidates and link.to not in candidates:
-            yield (
-                f"links[{number}]: carries only what is published in '{link.from_}', so nothing while "
-                "another region is primary, and what waits for it stays there. To follow a failover, "
-                "write from: primary"
-            )
-        elif link.to in candidates and link.from_ not in candidates:
+        if link.to in candidates and link.from_ not in candidates:
             yield (
                 f"links[{number}]: delivers only to '{link.to}', also while that is closed, and its "
                 "messages wait while it is lost. To follow a failover, write to: primary"

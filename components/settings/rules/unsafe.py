@@ -13,6 +13,7 @@ from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.backup import find_unsaved_messages
 from warren.components.settings.rules.link_losses import find_lossy_links, find_lossy_shovels
 from warren.components.settings.rules.load_balancers import find_unsafe_load_balancers
+from warren.components.settings.rules.primary_links import find_fixed_sources
 from warren.components.settings.rules.replication import find_unsafe_exclusions
 from warren.components.settings.rules.restrictions import find_unsafe_ingresses, find_unsafe_logins
 from warren.components.settings.rules.rights import (
@@ -24,6 +25,7 @@ from warren.components.settings.validation.model import Finding
 
 _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
     find_lossy_links,
+    find_fixed_sources,
     find_unsafe_logins,
     find_unsafe_ingresses,
     find_unsafe_load_balancers,

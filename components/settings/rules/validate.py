@@ -44,6 +44,7 @@ from warren.components.settings.rules.load_balancers import find_unusable_load_b
 from warren.components.settings.rules.monitoring import validate_remote_write
 from warren.components.settings.rules.primary_links import (
     has_primary_end,
+    imply_primary,
     resolve_primary,
     validate_primary_links,
 )
@@ -100,6 +101,16 @@ def _validate_as_given(values: Mapping[str, Any]) -> tuple[Settings, list[Findin
         errors += translate_validation_error(error)
         settings = Settings.model_validate(values, context=PARTIAL)
         errors += report_and_drop_invalid(settings)
+    if not errors and (following := imply_primary(settings)) is not settings:
+        following, obstacles = _apply_rules(following, [])
+        # Otherwise `find_fixed_sources` refuses the stack, except in a failover.
+        if not obstacles:
+            return following, []
+    return _apply_rules(settings, errors)
+
+
+def _apply_rules(settings: Settings, errors: list[Finding]) -> tuple[Settings, list[Finding]]:
+    """Returns the settings with what follows from them, and `errors` with those between sections."""
     with suppress(InvalidValueError):
         settings = resolve_primary(settings)
     errors += chain_findings(*(rule(settings) for rule in _RULES))

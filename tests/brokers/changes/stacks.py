@@ -162,7 +162,11 @@ class Stack:
         ]
         keys = {"prefetch": self.prefetch, "heartbeat": self.heartbeat, "reconnect_delay": "1s"}
         return [
-            *(link | keys | {"from": source, "to": "asia"} for source, link in outgoing if source),
+            *(
+                link | keys | {"from": source, "to": "asia", "follow_primary": source == "primary"}
+                for source, link in outgoing
+                if source
+            ),
             *(link | keys | {"from": "asia", "to": "primary"} for used, link in incoming if used),
         ]
 

@@ -50,6 +50,11 @@ Ttl = Annotated[Duration, AfterValidator(validate_ttl)]
 ReconnectDelay = Annotated[Seconds, AfterValidator(_validate_reconnect_delay)]
 """A delay between two attempts to connect."""
 
+FOLLOW_PRIMARY_DESCRIPTION = (
+    "Whether a source that has a standby, or is one, stands for whichever of them is the primary. With false "
+    "the link carries only what is published in the source itself."
+)
+
 
 @dataclass(frozen=True)
 class LinkRoute:
@@ -98,6 +103,8 @@ class LinkBase(Model):
     def find_errors(self) -> Iterator[Finding]:
         if self.from_ == self.to:
             yield (), f"from and to are both '{self.to}'; write another region for one of them"
+        if self.from_ == PRIMARY and not getattr(self, "follow_primary", True):
+            yield "follow_primary", "has no effect with the primary as the source; remove it"
 
     def with_origin(self, loc: Loc) -> Self:
         """Returns a copy of a generated link, whose errors are reported at the key that generated it."""

@@ -7,7 +7,13 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from warren.components.settings.models.links.base import LinkBase, LinkRoute, ReconnectDelay, Ttl
+from warren.components.settings.models.links.base import (
+    FOLLOW_PRIMARY_DESCRIPTION,
+    LinkBase,
+    LinkRoute,
+    ReconnectDelay,
+    Ttl,
+)
 from warren.components.settings.models.topology.exchanges import (
     BUILT_IN_EXCHANGES,
     find_exchange,
@@ -39,6 +45,7 @@ class FederationLink(LinkBase):
         description="Regular expression on exchange names. No queue may have the name of one of them. It "
         "covers an exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$."
     )
+    follow_primary: bool = Field(default=True, description=FOLLOW_PRIMARY_DESCRIPTION)
     # AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
     prefetch: Annotated[int, Field(ge=1, le=65535)] = Field(
         default=1000, description="Messages in flight; bounds the rate to prefetch / round trip."

@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from warren.components.settings.models.links.base import (
+    FOLLOW_PRIMARY_DESCRIPTION,
     LinkBase,
     LinkRoute,
     ReconnectDelay,
@@ -32,6 +33,7 @@ class QueueFederationLink(LinkBase):
         description="Regular expression on queue names. Messages are moved, not copied. Only quorum and "
         "classic queues, without a single active consumer."
     )
+    follow_primary: bool = Field(default=True, description=FOLLOW_PRIMARY_DESCRIPTION)
     # AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
     prefetch: Annotated[int, Field(ge=1, le=65535)] = Field(
         default=1000,

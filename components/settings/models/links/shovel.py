@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from warren.components.settings.models.links.base import (
+    FOLLOW_PRIMARY_DESCRIPTION,
     PRIMARY,
     LinkBase,
     LinkRoute,
@@ -110,6 +111,7 @@ class ShovelLink(LinkBase):
         description="Allows mode: move from a queue that applications may consume. Each message then goes "
         "to either an application or the shovel, at random.",
     )
+    follow_primary: bool = Field(default=True, description=FOLLOW_PRIMARY_DESCRIPTION)
     # AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
     prefetch: Annotated[int, Field(ge=1, le=65535)] = Field(
         default=1000, description="Messages in flight; bounds the rate to prefetch / round trip."

@@ -162,6 +162,7 @@ FederationLink:
       - message_ttl="2h" -> Job link-east
       - max_backlog="100Mi" -> Job link-east
       - overflow="drop-head" -> Job link-east
+      - follow_primary=False -> accepted
       - heartbeat=19 -> Job link-west
     - exchanges="^events$" -> Job link-west
     - max_hops=2 -> Job link-west

@@ -187,7 +187,15 @@ def test_the_defaults_are_those_of_links_between_regions(form):
         "max_hops": {upstream["max-hops"]},
     }
     fields = FederationLink.model_fields | ShovelLink.model_fields
-    others = {"kind", "vhost", "shared", "max_backlog", "on_restart", *DEFAULTS_THAT_CANNOT_APPLY}
+    others = {
+        "kind",
+        "vhost",
+        "shared",
+        "max_backlog",
+        "on_restart",
+        "follow_primary",
+        *DEFAULTS_THAT_CANNOT_APPLY,
+    }
     optional = {key for key, field in fields.items() if not field.is_required()}
     assert found == {key: {fields[key].default} for key in optional - others}
     assert limits["max-length-bytes"] == DEFAULT_BACKLOG_BYTES

@@ -16,7 +16,6 @@ def stack(links: Iterable[dict[str, Any]], users: dict[str, Any] | None = None) 
         "queues": {
             "work": {"delivery_limit": -1},
             "bills": {"delivery_limit": -1},
-            "counted": {},
             "log": {"type": "stream"},
             "one": {"single_active_consumer": True},
         },

@@ -15,11 +15,6 @@ from tests.unit.components.settings.routes import collect_route_errors, federati
         (queues("a", "b", queues="^none$"), "queues", "matches no queue"),
         (queues("a", "b", queues="^log$"), "queues", "'log' is a stream"),
         (queues("a", "b", queues="^one$"), "queues", "single active consumer"),
-        (
-            shovel("a", "b", "queue counted", "queue work"),
-            "source.queue",
-            "drops messages after 20 deliveries",
-        ),
         (shovel("a", "b", "queue nope", "queue work"), "source.queue", "no queue 'nope'"),
         (shovel("a", "b", "queue one", "queue work"), "source.queue", "single active consumer"),
         (shovel("a", "b", "exchange nope", "queue work"), "source.exchange", "no exchange 'nope'"),

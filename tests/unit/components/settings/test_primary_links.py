@@ -13,6 +13,7 @@ from warren.components.link_definitions.stack import build_link_context, list_wa
 from warren.components.prometheus.scope import build_region_scope
 from warren.components.roles.fence import build_declared_fence
 from warren.components.settings import parse
+from warren.components.settings.rules.primary_links import find_fixed_sources
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.shared.context import Context
 from warren.components.topology import build_definitions
@@ -128,7 +129,8 @@ def test_a_third_regions_roles_violate_no_policy_on_links(link):
 
 
 def test_a_third_region_that_could_not_hear_of_every_promotion_does_not_count():
-    assert list_role_shovels(make_values({**OUTBOUND, "from": "east"}), "asia") == {}
+    fixed = {**OUTBOUND, "from": "east", "follow_primary": False}
+    assert list_role_shovels(make_values(fixed), "asia") == {}
 
 
 def test_a_failover_changes_no_definition_of_a_link():
@@ -202,11 +204,36 @@ def test_plan_says_what_a_failover_does_to_a_link_that_names_a_region():
     def list_link_warnings(values):
         return [text for text in list_warnings(parse(values, "dev")) if text.startswith("links[")]
 
-    [warning] = list_link_warnings(make_values(COPY, {**OUTBOUND, "from": "east"}))
-    assert warning.startswith("links[1]: carries only what is published in 'east'")
     [warning] = list_link_warnings(make_values({**COPY, "to": "east"}, exclude=[{"vhost": "/"}]))
     assert warning.endswith("write to: primary")
     assert list_link_warnings(make_values(COPY, OUTBOUND)) == []
+
+
+@pytest.mark.parametrize("source", ["east", "west"])
+def test_a_source_with_a_standby_means_the_primary(source):
+    for name in ("east", "west", "asia"):
+        named = define(make_values({**OUTBOUND, "from": source}), name)
+        assert named == define(make_values(OUTBOUND), name)
+
+
+@pytest.mark.parametrize(
+    "link",
+    [
+        {**OUTBOUND, "from": "east", "follow_primary": False},
+        {**MOVE, "from": "east", "to": "asia", "delete_after": 5},
+    ],
+)
+def test_a_link_that_is_meant_for_one_region_stays_there(link):
+    settings = parse(make_values(link), "dev")
+    assert [one.from_ for one in settings.links if one.to == "asia"] == ["east"]
+    assert list(find_fixed_sources(settings)) == []
+
+
+def test_links_that_would_be_duplicates_as_the_primarys_parse_and_are_unsafe():
+    settings = parse(make_values({**OUTBOUND, "from": "east"}, {**OUTBOUND, "from": "west"}), "dev")
+    assert [path for path, _ in find_fixed_sources(settings)] == [
+        ("links", n, "from") for n in (0, 1)
+    ]
 
 
 def test_all_possible_primaries_fetch_from_one_outbound_queue():
@@ -217,7 +244,7 @@ def test_all_possible_primaries_fetch_from_one_outbound_queue():
 
 
 def test_only_the_queues_of_links_from_the_primary_are_parked():
-    fixed = {**MOVE, "from": "east", "to": "asia"}
+    fixed = {**MOVE, "from": "east", "to": "asia", "follow_primary": False}
     [parameter, *_] = define(make_values(OUTBOUND, fixed), "east").global_parameters
     [pattern] = json.loads(parameter["value"])["linked"]["/"]
     assert pattern.replace("\\", "") == "^(federation: orders -> warren-dev-asia)$"
