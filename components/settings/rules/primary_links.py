@@ -135,24 +135,28 @@ def _resolve_parameter[Parameter: (VhostShovel, VhostUpstream)](
         return item.model_copy(update={"regions": regions}) if is_asked else item
     if is_asked or (item.regions is None and item.has_external_source):
         return item.follow_primary(_list_primaries(settings))
-    if isinstance(item, VhostShovel) and _exports_replicated_queue(settings, vhost, item):
+    if isinstance(item, VhostShovel) and _has_replicated_backlog(settings, vhost, item):
         return item.follow_primary(None)
     return item
 
 
-def _exports_replicated_queue(settings: Settings, vhost: str, shovel: VhostShovel) -> bool:
-    """A returned region would send such a queue's messages that the new primary has sent already."""
+def _has_replicated_backlog(settings: Settings, vhost: str, shovel: VhostShovel) -> bool:
+    """Returns whether a shovel has an outbound queue, or exports a replicated queue.
+
+    A returned region would send such a queue's messages that the new primary has sent already.
+    """
     source = shovel.source
     exclusions = list_exclusions(settings.dr, settings.topology)
     patterns = select_patterns(exclusions, source.vhost or vhost)
-    if shovel.regions is not None or shovel.destination.external is None or patterns is None:
+    if shovel.regions is not None or patterns is None:
         return False
     if source.queue is None:
         return shovel.has_outbound_queue
     declared = settings.topology.vhosts.get(source.vhost or vhost)
     queue = None if declared is None else declared.queues.get(source.queue)
     return (
-        queue is not None
+        shovel.destination.external is not None
+        and queue is not None
         and queue.type == "quorum"
         and not any(matches_pattern(pattern, source.queue) for pattern in patterns)
     )

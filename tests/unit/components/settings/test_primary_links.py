@@ -268,6 +268,14 @@ def test_a_vhosts_shovel_follows_the_primary_where_two_would_do_harm(shovel, in_
     ]
 
 
+def test_the_backlog_of_a_copy_within_the_cluster_is_replicated():
+    values = make_values(shovels={"one": {**WITHIN, "source": {"exchange": "billing"}}})
+    assert list_components(values, "west")["one"] == "warren-primary-shovel"
+    [parameter, *_] = define(values, "east").global_parameters
+    [pattern] = json.loads(parameter["value"])["linked"]["/"]
+    assert pattern.replace("\\", "") == "^(warren.tee.vhost_/.shovel:one)$"
+
+
 def test_without_the_plugin_an_external_shovel_stays_in_the_declared_primary():
     values = make_values(
         shovels={"one": {**FETCH, "regions": ["primary"]}}, shape=None, replicate=None
