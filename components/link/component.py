@@ -14,11 +14,10 @@ from warren.components.failover.failover import Failover
 from warren.components.failover.group import FailoverGroup
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
-from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.hold.outage import get_outage
 from warren.components.hold.outputs import hold_output
 from warren.components.hold.purposes import Purpose, add_purpose
-from warren.components.link.checks import refuse_fixed_source, refuse_losses, warn_of_obstacles
+from warren.components.link.checks import check_link, refuse_fixed_source
 from warren.components.link.clusters import (
     End,
     check_admission,
@@ -50,7 +49,6 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY, enumerate_links
 from warren.components.settings.models.topology.topology import Topology
-from warren.components.settings.rules.rights import find_exposed_queues
 from warren.components.settings.validation.model import Loc, Model
 from warren.components.shared.inputs import as_input
 from warren.components.shared.link_monitoring import WatchedLink
@@ -124,12 +122,11 @@ class Link(pulumi.ComponentResource):
             if has_standby(source, self._target):
                 arguments = {**arguments, "follow_primary": False}
             links = self._parse_arguments(identity.name, parser, arguments, roles or vhost.roles)
-        refuse_unsafe(find_exposed_queues(links, vhost.topology), vhost.refuse_paths)
+        warnings = check_link(*self._parsed, vhost)
         get_vhost_links(vhost).add_own(links, parser, is_deployed=bool(identity.urns))
 
         clusters = [*list_clusters(self._source), *list_clusters(self._target)]
         by_region = {cluster.region: cluster for cluster in clusters}
-        refuse_losses(parser, links, by_region, vhost.topology)
         generation = arguments.get("key_generation", 1)
         pairs = [LinkPair(link, by_region, vhost.topology, generation) for link in links]
         parser.refuse(finding for pair in pairs for finding in pair.validate_user())
@@ -145,6 +142,8 @@ class Link(pulumi.ComponentResource):
         self._watched = [pair.watched for pair in pairs]
         get_declarations().links += zip(self._watched, links, strict=True)
         self._create_pairs(identity.name, declared.kind, pairs, admissions)
+        for text in warnings:
+            pulumi.log.warn(text, self)
         self._finish_component(identity, clusters, pairs[0].user)
 
     def _follow_primary(
@@ -280,10 +279,10 @@ class Link(pulumi.ComponentResource):
             if region.cloud != "existing"
         ]
         parser = replace(parser, unreported=[*parser.unreported, *counted])
-        settings = replace(parser, others=others, names=names | _KEY_NAMES).parse(arguments)
-        links = [link for at, link in enumerate_links(settings.links) if at == number]
-        warn_of_obstacles(parser, settings.model_copy(update={"links": links}), vhost)
-        return links
+        parser = replace(parser, others=others, names=names | _KEY_NAMES)
+        settings = parser.parse(arguments)
+        self._parsed = parser, settings
+        return [link for at, link in enumerate_links(settings.links) if at == number]
 
     def _tell_primary(self, name: str, revision: Mapping[str, Any]) -> None:
         """Gives the primary the revision of a link from a lost member, which hears it there later."""

@@ -81,14 +81,12 @@ class LinkPair:
         self.target = clusters[link.to]
         own_name = [link.name_] if isinstance(link, ShovelLink) else []
         self._owner = OwnerName(link.kind, [link.vhost, link.pair, *own_name])
-        regions = {key: cluster.settings.regions[key] for key, cluster in clusters.items()}
         self._stack = LinkContext(
             topology,
             upstreams={},
             cluster_names={
                 key: cluster.context.cluster_name(key) for key, cluster in clusters.items()
             },
-            max_backlog_bytes=default_backlog_bytes(regions, [link], topology),
             generations={link.to: generation},
             owner=self._owner.digest,
             brokers=[cluster.facts.broker for cluster in clusters.values()],
@@ -132,6 +130,9 @@ class LinkPair:
             revision: that of all the link object's pairs.
         """
         name = self._choose_name(name)
+        self.source.additions.outgoing.append(self._link)
+        # The SDK calls this once the program ends or waits, so the links that come later count too.
+        self._sizes = pulumi.Output.from_input(None).apply(lambda _: self._share_disk())
         if self.source.is_left_out or self.target.is_left_out:
             get_held_changes().add_resource(
                 ResourceKey((OWNED_DEFINITIONS, SECRET), f"{name}-{self.target.region}")
@@ -143,6 +144,16 @@ class LinkPair:
         receiving = self._add_definitions(name, self.target, admitted, parent, [*ready, sending])
         for end in (self.source, self.target):
             end.additions.jobs += [sending.job, receiving.job]
+
+    def _share_disk(self) -> Mapping[str, int]:
+        """Returns the default size of a backlog, of which all links from the source have the same."""
+        settings, added = self.source.settings, self.source.additions
+        vhosts = {**settings.topology.vhosts, **added.vhosts}
+        return default_backlog_bytes(
+            {self.source.region: settings.regions[self.source.region]},
+            [*settings.links, *added.outgoing],
+            settings.topology.model_copy(update={"vhosts": vhosts}),
+        )
 
     def _choose_name(self, name: str) -> str:
         """Returns what the resources' names begin with.
@@ -209,8 +220,8 @@ class LinkPair:
             OwnedDefinitionsArgs(
                 owner=self._owner,
                 cluster=cluster.as_reference,
-                document=pulumi.Output.all(hosts, admitted).apply(
-                    lambda known: self._build_document(region, known[0])
+                document=pulumi.Output.all(hosts, self._sizes, admitted).apply(
+                    lambda known: self._build_document(region, known[0], known[1])
                 ),
                 agent_configuration=build_agent_configuration(
                     region, Topology(), [self.watched], files
@@ -234,11 +245,14 @@ class LinkPair:
         definitions = build_link_definitions(region, [self._link], stack)
         return {key: list(items) for key in _SECTIONS if (items := getattr(definitions, key))}
 
-    def _build_document(self, region: str, hosts: Sequence[str]) -> dict[str, Any]:
+    def _build_document(
+        self, region: str, hosts: Sequence[str], sizes: Mapping[str, int]
+    ) -> dict[str, Any]:
         link = self._link
         broker = self.source.broker
         upstreams = {link.from_: Upstream(tuple(hosts), broker.port, broker.server_name)}
-        document = self._define_objects(region, replace(self._stack, upstreams=upstreams))
+        stack = replace(self._stack, upstreams=upstreams, max_backlog_bytes=sizes)
+        document = self._define_objects(region, stack)
         linked = define_linked_parameter(region, link, self._stack)
         added = {"global_parameters": linked} if linked else {}
         owner = {

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 import pulumi
 
 from warren.components.regions.firewall import Firewall
+from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.shared.link_monitoring import WatchedLink
@@ -20,6 +21,7 @@ class Additions:
         vhosts: by their names in RabbitMQ.
         users: the names of the vhosts' users.
         links: the links that begin or end in the cluster.
+        outgoing: the links to other clusters, whose backlogs share the brokers' disks.
         jobs: those that apply the vhosts here, and the links at both their ends.
         monitoring: the name of its `Monitoring`, once it has one.
         firewall: lets further ranges in, if the cluster has `kubernetes=`.
@@ -29,6 +31,7 @@ class Additions:
     vhosts: dict[str, Vhost] = field(default_factory=dict[str, Vhost])
     users: set[str] = field(default_factory=set[str])
     links: list[WatchedLink] = field(default_factory=list[WatchedLink])
+    outgoing: list[LinkBase] = field(default_factory=list[LinkBase])
     jobs: list[pulumi.Resource] = field(default_factory=list[pulumi.Resource])
     monitoring: str | None = None
     firewall: Firewall | None = None

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast
 
@@ -40,11 +40,9 @@ from warren.components.settings.models.topology.topology import Topology, topolo
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rules.rights import find_overlong_roles
-from warren.components.settings.rules.unsafe import find_unsafe_topology
-from warren.components.settings.rules.warnings import find_idle_producers, list_topology_warnings
+from warren.components.settings.rules.warnings import find_idle_producers
 from warren.components.settings.validation.model import Finding, Loc
 from warren.components.settings.validation.suggestions import describe_undeclared
-from warren.components.shared.argument_names import use_wording
 from warren.components.shared.internals import get_internals
 from warren.components.shared.sdk_internals import list_children
 from warren.components.state.claims import get_claims
@@ -66,6 +64,7 @@ from warren.components.virtual_host.arguments import (
 )
 from warren.components.virtual_host.credentials import Login
 from warren.components.virtual_host.logins import Logins
+from warren.components.virtual_host.stack_rules import check_by_stack_rules, list_vhost_changes
 
 _CONVERSION = "convert_classic_queues"
 
@@ -124,10 +123,6 @@ class VhostDefinitions:
         brokers = {name: known.get(name) for name in self.clusters}
         check_vhost_topology(self._identity.name, self.topology, brokers, self._parser.wording)
 
-    def refuse_paths(self, findings: Iterable[Finding]) -> None:
-        """Refuses findings with the paths of a stack file, in the words of the vhost's arguments."""
-        self._parser.refuse_paths(findings)
-
     def describe_inputs(self) -> dict[str, Any]:
         """The definitions are secret, so a preview shows what they are made from."""
         declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
@@ -180,9 +175,8 @@ class VhostDefinitions:
             if name not in self.groups
         ]
         warn_of_omitted_regions(without_failover, component)
-        with use_wording(self._parser.wording):
-            for text in list_topology_warnings(self.topology):
-                pulumi.log.warn(text, component)
+        for text in self._warnings:
+            pulumi.log.warn(text, component)
 
     def build_credentials(self, user: str, cluster: Cluster) -> pulumi.Output[Mapping[str, str]]:
         """Returns a user's connection settings, which are known once the cluster has the user."""
@@ -226,7 +220,8 @@ class VhostDefinitions:
                 *omitted.find_errors(),
             ]
         )
-        refuse_unsafe(find_unsafe_topology(self.topology), self._parser.refuse_paths)
+        changes = list_vhost_changes(self.topology, self.clusters, self.regions)
+        self._warnings = check_by_stack_rules(changes, self._parser)
         # A deployed vhost serves its other users, so it only gets a warning.
         if not self._identity.urns:
             self._parser.refuse(find_idle_producers(self.topology))

@@ -14,7 +14,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import VhostShovel, VhostUpstream
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding
-from warren.components.shared.argument_names import name_key
+from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
 def can_follow_primary(settings: Settings) -> bool:
@@ -170,13 +170,15 @@ def list_failover_warnings(settings: Settings) -> Iterator[str]:
     for number, link in enumerate_links(settings.links):
         if link.primary_end or not link.list_routes(link.find_vhost(settings.topology.vhosts)):
             continue
+        key = name_key("links", number)
         if link.to in candidates and link.from_ not in candidates:
+            remedy = "write to: primary" if is_stack_shaped() else "pass the Failover as the target"
             yield (
-                f"links[{number}]: delivers only to '{link.to}', also while that is closed, and its "
-                "messages wait while it is lost. To follow a failover, write to: primary"
+                f"{key}: delivers only to '{link.to}', also while that is closed, and its "
+                f"messages wait while it is lost. To follow a failover, {remedy}"
             )
         elif link.to in candidates:
             yield (
-                f"links[{number}]: keeps its direction after a failover: from '{link.from_}' to "
+                f"{key}: keeps its direction after a failover: from '{link.from_}' to "
                 f"'{link.to}', whichever of them is open"
             )

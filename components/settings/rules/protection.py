@@ -18,6 +18,7 @@ from warren.components.settings.models.topology.topology import (
 )
 from warren.components.settings.models.topology.vhost import Vhost, compute_queue_settings
 from warren.components.settings.rabbitmq.patterns import matches_pattern
+from warren.components.shared.argument_names import is_stack_shaped, name_key
 from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
 
 Cause = Literal[
@@ -197,7 +198,8 @@ def list_protection_warnings(
         key = "dr.replicate" if dr.replicates_queues else key
         for gap in judge_protection(dr, links, topology).gaps:
             if gap.cause not in ("temporary", "excluded"):
-                yield f"{key}: {gap.describe()}"
+                own = key if is_stack_shaped() else name_key("topology.vhosts", gap.vhost, "queues")
+                yield f"{own}: {gap.describe()}"
     yield from (f"dr.standby: {text}" for text in describe_unlinked_standbys(dr, links))
 
 

@@ -88,16 +88,6 @@ def list_warnings(settings: Settings) -> list[str]:
     return messages
 
 
-def list_topology_warnings(topology: Topology) -> list[str]:
-    """Returns those of the warnings that concern the topology alone."""
-    return [
-        *list_unknown_argument_warnings(topology.vhosts),
-        *list_user_warnings(topology.users),
-        *format_warnings(("topology",), find_idle_producers(topology)),
-        *_list_binding_warnings(topology),
-    ]
-
-
 def find_idle_producers(topology: Topology) -> Iterator[Finding]:
     """Reports the producers whose vhosts have no exchange that they may publish to."""
     if "users" not in topology.model_fields_set:  # nobody has asked for the default producer

@@ -24,6 +24,10 @@ from tests.brokers.links.certificates import Authority
 from tests.support.login_servers import NON_MEMBER, serving_http_logins, serving_ldap_logins
 from warren.components.settings.models.links.replication import VHOST
 
+_STOP_VERIFYING = """
+{ok, Options} = application:get_env(rabbitmq_auth_backend_ldap, ssl_options),
+application:set_env(rabbitmq_auth_backend_ldap, ssl_options, [{verify, verify_none} | Options])
+"""
 _OPEN_WATCHDOG = """
 warren_watchdog:order({direct, #{open => true, needs_lease => false, exempt => [<<"guest">>]}})
 """
@@ -77,9 +81,7 @@ def test_directory_is_verified_without_a_key_that_asks_for_it(tmp_path):
         ) as cluster:
             with pytest.raises(pika.exceptions.ProbableAuthenticationError):
                 connect(cluster, SHOP, ldap.user, ldap.password)
-            cluster.evaluate(
-                "application:set_env(rabbitmq_auth_backend_ldap, ssl_options, [{verify, verify_none}])"
-            )
+            cluster.evaluate(_STOP_VERIFYING)
             assert list_open_vhosts(cluster, ldap.user, ldap.password) == [SHOP]
 
 

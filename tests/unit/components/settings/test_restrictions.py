@@ -8,7 +8,7 @@ from tests.support.stack_files import read_sample
 from warren.components.settings import parse
 from warren.components.settings.errors import format_findings
 from warren.components.settings.rules.unsafe import find_unsafe
-from warren.components.settings.rules.warnings import list_topology_warnings, list_warnings
+from warren.components.settings.rules.warnings import list_warnings
 from warren.components.topology import LinkDefinitions, build_definitions
 
 NGINX = "nginx.ingress.kubernetes.io"
@@ -59,7 +59,6 @@ def test_a_variable_in_a_permission_of_resources_is_refused_without_advice_to_es
 def test_an_escaped_variable_still_plans_and_warns(pattern):
     (warning,) = warn_of("topology.users.device.topics", with_topic(pattern))
     assert "write {client_id} without backslashes" in warning
-    assert warning in list_topology_warnings(parse(with_topic(pattern)).topology)
 
 
 @pytest.mark.parametrize(
