@@ -23,11 +23,12 @@ def render_preload_files(
     if awaits_links:
         starts["warren_broker_links"] = ""
     starts |= {
+        "warren_broker_delays": "",
         "warren_broker_external": "",
         "warren_broker_garbage": "",
         "warren_broker_members": "",
     }
-    modules = [*starts, STOP_MODULE]
+    modules = ["warren_broker_boot", *starts, STOP_MODULE]
     expressions = "".join(
         f'{{ok, _, Beam{number}}} = compile:file("{CONFIG_DIRECTORY}/{module}.erl", [binary, report]),\n'
         f'{{module, _}} = code:load_binary({module}, "{module}.erl", Beam{number})'

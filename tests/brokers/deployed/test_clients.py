@@ -122,3 +122,20 @@ def test_a_password_logs_in_after_the_restart_by_which_a_broker_joins_a_cluster(
     lone.evaluate("ok = rabbit:stop(), ok = rabbit:start()")
     lone.wait_until_started()
     assert_password_logs_in(lone, "py-amqp")
+
+
+def test_a_new_delay_queue_is_classic_so_that_each_declaration_renews_it(lone):
+    """Symfony and Laravel rely on that. A quorum queue would expire with their jobs."""
+    delay = {"x-expires": 10**6, "x-message-ttl": 6000, "x-dead-letter-exchange": ""}
+    delay["x-dead-letter-routing-key"] = "jobs"
+    lone.put("permissions", "shop", "guest", configure=".*", write=".*", read=".*")
+    with lone.channel("shop") as channel:
+        channel.confirm_delivery()
+        channel.queue_declare("jobs", durable=True)
+        channel.queue_declare("delay", durable=True, arguments=delay)
+        kinds = [lone.get("queues", "shop", name)["type"] for name in ("jobs", "delay")]
+        assert kinds == ["quorum", "classic"]
+
+        typed = {"x-expires": 10**6, "x-queue-type": "quorum"}
+        channel.queue_declare("earlier", durable=True, arguments=typed)
+        channel.queue_declare("earlier", durable=True, arguments={"x-expires": 10**6})

@@ -17,12 +17,8 @@
                     {requires, rabbit_auth_mechanism_ssl},
                     {enables, kernel_ready}]}).
 
-%% RabbitMQ runs only the boot steps of its plugins, so this module is loaded as one of the plugin's.
 -spec start() -> ok | {error, term()}.
-start() ->
-    {ok, [{application, ?PLUGIN, Keys}]} = file:consult(code:where_is_file(atom_to_list(?PLUGIN) ++ ".app")),
-    Modules = [?MODULE | proplists:get_value(modules, Keys)],
-    application:load({application, ?PLUGIN, lists:keystore(modules, 1, Keys, {modules, Modules})}).
+start() -> warren_broker_boot:add_to_plugin(?MODULE, ?PLUGIN).
 
 -spec description() -> proplists:proplist().
 description() -> rabbit_auth_mechanism_ssl:description().

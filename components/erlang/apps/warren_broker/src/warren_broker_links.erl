@@ -27,12 +27,8 @@
                    [{description, "warren's wait for stopped shovels"},
                     {mfa, {?MODULE, await_owners, [shovel]}}, {requires, notify_cluster}]}).
 
-%% RabbitMQ runs only the boot steps of its plugins, so this module is loaded as one of a plugin's.
 -spec start() -> ok | {error, term()}.
-start() ->
-    {ok, [{application, ?PLUGIN, Keys}]} = file:consult(code:where_is_file(atom_to_list(?PLUGIN) ++ ".app")),
-    Modules = [?MODULE | proplists:get_value(modules, Keys)],
-    application:load({application, ?PLUGIN, lists:keystore(modules, 1, Keys, {modules, Modules})}).
+start() -> warren_broker_boot:add_to_plugin(?MODULE, ?PLUGIN).
 
 -spec await_owners(kind()) -> ok.
 await_owners(Kind) ->

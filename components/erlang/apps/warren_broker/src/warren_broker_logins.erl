@@ -27,12 +27,8 @@
 -rabbit_boot_step({?MODULE, [{description, "warren's guard of its vhosts"}, {mfa, {?MODULE, install, []}},
                              {requires, auth_backend_plugins_check}, {enables, external_infrastructure}]}).
 
-%% RabbitMQ runs only the boot steps of its plugins, so this module is loaded as one of a plugin's.
 -spec start() -> ok | {error, term()}.
-start() ->
-    {ok, [{application, ?PLUGIN, Keys}]} = file:consult(code:where_is_file(atom_to_list(?PLUGIN) ++ ".app")),
-    Modules = [?MODULE | proplists:get_value(modules, Keys)],
-    application:load({application, ?PLUGIN, lists:keystore(modules, 1, Keys, {modules, Modules})}).
+start() -> warren_broker_boot:add_to_plugin(?MODULE, ?PLUGIN).
 
 %% RabbitMQ reads its configuration again before each start, also in the same Erlang VM.
 -spec install() -> ok.
