@@ -232,6 +232,11 @@ alerts:
         rabbitmq_detailed_queue_messages_ready queue=work: 0+1x400
       says: { Dead letters arrive in queue dead of vhost shop: queue=dead }
       when: [9m, 15m]
+  DeadLettersStuck:
+    - fires: { warren_queue_dead_letters_waiting queue=work: 7 }
+      quiet: { warren_queue_dead_letters_waiting queue=work: 0 }
+      says: { "7 dead letters can't leave queue work of vhost shop": queue=work }
+      when: [9m, 11m]
   QueueMemberMissing:
     - fires: { member 2: null }
       says: { Quorum queue work of vhost shop has only 2 running members: queue=work }

@@ -68,6 +68,8 @@
     No consumer has acknowledged the message: consumers are slow or gone, or they requeue it again and again.
   remedy: Look at the queue's consumers, and at its oldest message.
   runbook: |
+    A message that crashes its consumers comes back for ever, unless the queue has a dead-letter exchange or a
+    `delivery_limit`: see [Defaults](policies.md#defaults).
     [Queues of dead letters](monitoring.md#retries-and-dead-letters) are left out, and a retry queue's TTL is added to
     the threshold. With [standby copies](replay.md) alone, a failover repeats the old message and all later ones.
 
@@ -102,6 +104,19 @@
   runbook: |
     Dead letters are not delivered to anyone. Once the consumers can process them, publish them again, by hand or with a
     shovel.
+
+- alert: DeadLettersStuck
+  expr: max by (vhost, queue) (warren_queue_dead_letters_waiting{job="warren-warden"}) > 0
+  for: 10m
+  severity: warning
+  summary: "{{ $value }} dead letters can't leave queue {{ $labels.queue }} of vhost {{ $labels.vhost }}"
+  description: >-
+    The dead-letter exchange has no route for them, or leads to a full queue. They wait on disk, and count towards the
+    queue's length limit.
+  remedy: Bind a queue to the dead-letter exchange, or make room in the queue that is bound.
+  runbook: |
+    RabbitMQ tries again every three minutes. A message that has expired in every queue of a circle has no route either.
+    Purging the queue deletes its dead letters together with its ready messages.
 
 - alert: QueueMemberMissing
   if: has_several_members

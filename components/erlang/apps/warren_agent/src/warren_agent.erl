@@ -61,6 +61,7 @@ workers() ->
      {warren_agent_drills, 30_000}, {warren_agent_role_sync, 1000}, {warren_agent_fence, 1000},
      {warren_agent_publish_counter, 1000}, {warren_agent_probe, 1000}, {warren_agent_primary_endpoint, 1000},
      {warren_agent_backups, 30_000}, {warren_agent_promotion, 500}, {warren_agent_inventory, 2000},
+     {warren_agent_dead_letters, 15_000},
      {warren_agent_replication, 250}, {warren_agent_voter, 250}, {warren_agent_role_fallback, 250},
      {warren_agent_tick_time, 2000}, {warren_agent_revision, 1000}, {warren_agent_spare_exchanges, 5000},
      {warren_agent_leaked_links, 5000}, {warren_agent_client_queues, 15_000},

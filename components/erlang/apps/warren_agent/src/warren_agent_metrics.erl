@@ -18,7 +18,8 @@
 
 -spec render(warren_agent_report:report()) -> iodata().
 render(Report) ->
-    Families = fence_families(Report) ++ measurement_families(Report) ++ replica_families(Report)
+    Families = dead_letter_families(Report)
+        ++ fence_families(Report) ++ measurement_families(Report) ++ replica_families(Report)
         ++ synchronous_families(Report) ++ voter_families(Report) ++ agent_families(Report)
         ++ placement_families(Report) ++ client_queue_families(Report) ++ backlog_families(Report),
     [format_family(Family) || {_, _, _, [_ | _]} = Family <- Families].
@@ -181,6 +182,13 @@ agent_families(#{node := #{active := Active, connected := Connected}, certificat
       [{[], Memory}]},
      {<<"warren_warden_cpu_seconds_total">>, counter, <<"Processor time that it has used.">>,
       [{[], Processor / 1000}]}].
+
+-spec dead_letter_families(warren_agent_report:report()) -> [family()].
+dead_letter_families(Report) ->
+    [{<<"warren_queue_dead_letters_waiting">>, gauge,
+      <<"Dead letters that a quorum queue holds until another queue takes them.">>,
+      [{pick_labels([vhost, queue], Row), Count}
+       || #{count := Count} = Row <- maps:get(dead_letters, Report, [])]}].
 
 -spec client_queue_families(warren_agent_report:report()) -> [family()].
 client_queue_families(#{client_queues := #{rows := Rows, is_capped := IsCapped}}) ->

@@ -24,6 +24,7 @@ collect(Name, Now) ->
           certificates => warren_agent_cache:get({measured, warren_agent_certificates}, []),
           sizes => warren_agent_copies:list_sizes(),
           members => warren_agent_worker:last_measurement(warren_agent_quorum_members, #{}),
+          dead_letters => warren_agent_worker:last_measurement(warren_agent_dead_letters, []),
           client_queues => warren_agent_worker:last_measurement(warren_agent_client_queues, #{}),
           invalid_names => warren_agent_worker:last_measurement(warren_agent_invalid_names, []),
           feeds => warren_agent_worker:last_measurement(warren_agent_link_bindings, []),
