@@ -471,10 +471,10 @@ class BindingArgs(TypedDict, total=False):
     """Destination exchange. Default: `None`."""
 
     routing_key: str
-    """Binding key. Default: `"#"`."""
+    """Binding key. A binding of a direct exchange has to give it. Default: `"#"`."""
 
     arguments: Mapping[str, str | int | float | bool]
-    """Arguments, such as headers to match. Default: empty."""
+    """Arguments, such as headers to match. Headers that begin with `x-` count too. Default: empty."""
 
     regions: Sequence[str] | None
     """Regions that have it; all by default. Default: `None`."""
@@ -1284,9 +1284,8 @@ class QueueArgs(TypedDict, total=False):
     """Queue type: replicated, not replicated, or a log. Default: `"quorum"`."""
 
     converted: bool
-    """Applications may declare and use this quorum queue as a classic one. Write `delivery_limit: -1` too,
-    unless a policy sets it. Needs `dr.replicate: queues`, and can't be turned on once the queue exists.
-    See docs/converted-queues.md. Default: `False`."""
+    """Applications may declare and use this quorum queue as a classic one. Needs `dr.replicate: queues`,
+    and can't be turned on once the queue exists. See docs/converted-queues.md. Default: `False`."""
 
     durable: bool
     """Whether it survives a restart of the broker. Only classic queues can be transient, and only before
@@ -1303,7 +1302,8 @@ class QueueArgs(TypedDict, total=False):
     """Maximum size in bytes. Default: `None`."""
 
     overflow: Literal["drop-head", "reject-publish"] | None
-    """What a full queue does: drop its oldest messages, or reject new ones. Default: `None`."""
+    """What a full queue does: reject new messages, which is the default, or drop its oldest. Default:
+    `None`."""
 
     message_ttl: str | None
     """Age at which messages expire. Default: `None`."""
@@ -1315,9 +1315,14 @@ class QueueArgs(TypedDict, total=False):
     dead_letter_routing_key: str | None
     """Routing key of dead-lettered messages. Default: `None`."""
 
+    dead_letter_strategy: Literal["at-least-once", "at-most-once"] | None
+    """By default a quorum queue keeps a dead letter until another queue has it. With `at-most-once`, or
+    with `overflow: drop-head`, a dead letter without a route is dropped. Default: `None`."""
+
     delivery_limit: int | None
-    """Redeliveries after which a quorum queue drops or dead-letters a message; -1 for no limit. RabbitMQ
-    4.3 and later do not count messages that a consumer requeues itself. Default: `None`."""
+    """Redeliveries after which a quorum queue drops or dead-letters a message; -1 for no limit. The
+    default is 20 with a dead-letter exchange, and no limit without one. RabbitMQ 4.3 and later do not
+    count messages that a consumer requeues itself. Default: `None`."""
 
     max_priority: int | None
     """Number of priorities of a classic or converted queue. Other quorum queues have a fixed number.
@@ -2287,10 +2292,10 @@ class VhostArgs(TypedDict, total=False):
     default_queue_type: Literal["quorum", "classic", "stream"]
     """Type of queues that clients declare without a type. Default: `"quorum"`."""
 
-    convert_classic_queues: bool
-    """New durable queues that applications declare as classic become quorum queues, and are replicated.
-    Existing queues keep their type. Needs `dr.replicate: queues`. See docs/converted-queues.md.
-    Default: `False`."""
+    convert_classic_queues: bool | None
+    """Whether new durable queues that applications declare as classic become quorum queues, and are
+    replicated. On by default where a standby gets a replica. Existing queues keep their type. See
+    docs/converted-queues.md. Default: `None`."""
 
     exchanges: Mapping[str, ExchangeArgs]
     """By name. Default: empty."""
@@ -2907,8 +2912,8 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
 
     accept_loss: Sequence[str]
     """What the next update may destroy, as its refusal names it: region/NAME, brokers/REGION,
-    series/REGION, vhost/NAME, volume/NAME, secret/NAME, lease/REGION, standby/REGION or ca. Remove it
-    after that update. Default: empty."""
+    series/REGION, vhost/NAME, messages/VHOST, volume/NAME, secret/NAME, lease/REGION, standby/REGION or
+    ca. Remove it after that update. Default: empty."""
 
     backup: BackupArgs | None
     """Scheduled backups, with `backup_password`. All members of a `Failover` need them. A cluster without
@@ -3121,6 +3126,10 @@ class VirtualHostKeywords(TypedDict, total=False):
     """Whether deleting the component also deletes queues with messages. It has to be deployed before the
     deletion. Default: `False`."""
 
+    accept_loss: Sequence[str]
+    """What the next update may drop, as its refusal names it: messages/VHOST. Remove it afterwards.
+    Default: `[]`."""
+
     password_generations: Mapping[str, int]
     """Generation of users' passwords, by user, including admin and monitoring; 1 by default. Raise it by
     one if a password may have leaked: the next `up` creates a new one, and closes the user's
@@ -3135,10 +3144,10 @@ class VirtualHostKeywords(TypedDict, total=False):
     default_queue_type: Literal["quorum", "classic", "stream"]
     """Type of queues that clients declare without a type. Default: `"quorum"`."""
 
-    convert_classic_queues: bool
-    """New durable queues that applications declare as classic become quorum queues, and are replicated.
-    Existing queues keep their type. Needs `dr.replicate: queues`. See docs/converted-queues.md.
-    Default: `False`."""
+    convert_classic_queues: bool | None
+    """Whether new durable queues that applications declare as classic become quorum queues, and are
+    replicated. On by default where a standby gets a replica. Existing queues keep their type. See
+    docs/converted-queues.md. Default: `None`."""
 
     exchanges: Mapping[str, ExchangeArgs]
     """By name. Default: empty."""
@@ -3352,8 +3361,8 @@ class EstateKeywords(TypedDict, total=False):
 
     accept_loss: Sequence[str]
     """What the next update may destroy, as its refusal names it: region/NAME, brokers/REGION,
-    series/REGION, vhost/NAME, volume/NAME, secret/NAME, lease/REGION, standby/REGION or ca. Remove it
-    after that update. Default: empty."""
+    series/REGION, vhost/NAME, messages/VHOST, volume/NAME, secret/NAME, lease/REGION, standby/REGION or
+    ca. Remove it after that update. Default: empty."""
 
     regions: Mapping[str, ExistingRegionArgs | AwsRegionArgs | AzureRegionArgs | GcpRegionArgs]
     """By name."""

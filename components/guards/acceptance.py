@@ -1,10 +1,13 @@
-"""Says how to accept a loss."""
+"""Refuses a loss, and says how to accept it."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
+
+from warren.components.guards.losses import Loss
+from warren.components.state.claims import RefusedError
 
 
 @dataclass(frozen=True)
@@ -23,6 +26,31 @@ class Acceptance:
         """Returns the end of a refusal, with the line that accepts these losses."""
         listed = json.dumps(list(dict.fromkeys(names)), ensure_ascii=False)
         return f"If you mean it, add this to {self.place} for one update:\n  {self.key}{listed}"
+
+
+def refuse_unaccepted(
+    losses: Iterable[Loss],
+    accepted: Collection[str],
+    acceptance: Acceptance,
+    listed: Iterable[str],
+    last_lines: Iterable[str] = (),
+) -> None:
+    """Raises a `RefusedError` for the losses that have a name, and are not accepted.
+
+    Args:
+        listed: what `accept_loss` has now, which the line to write repeats.
+    """
+    refused = [loss for loss in losses if loss.name is not None and loss.name not in accepted]
+    if not refused:
+        return
+    names = [*listed, *(loss.name for loss in refused if loss.name)]
+    lines = [
+        "This update would lose data or stop brokers. Nothing was changed.",
+        *(f"  - {loss.text}." for loss in refused),
+        f"Undo the change. {acceptance.describe(names)}",
+        *last_lines,
+    ]
+    raise RefusedError("\n".join(lines))
 
 
 def describe_unneeded(name: str) -> str:

@@ -5,18 +5,20 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import chain
 from typing import Any, Literal
 
 import pulumi
 
 from warren.components.guards import definitions
-from warren.components.guards.acceptance import Acceptance, describe_unneeded
+from warren.components.guards.acceptance import Acceptance, describe_unneeded, refuse_unaccepted
 from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliases
 from warren.components.guards.authority import (
     find_authority_change,
     find_given_authority_change,
     select_inherited_authority,
 )
+from warren.components.guards.in_effect import find_stack_limit_losses
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses, list_shrinking_regions
 from warren.components.guards.lost_regions import LostRegion, LostRegions
@@ -313,7 +315,10 @@ class UpdateCheck:
             return find_joining_losses(self._member.region, documents, settings.dr)
         if self._owner is not None and self._owner.kind == "RabbitMQCluster":
             return find_leaving_losses(settings.dr.primary, documents)
-        return definitions.find_removed_vhosts(documents, settings)
+        return chain(
+            definitions.find_removed_vhosts(documents, settings),
+            find_stack_limit_losses(self._context, settings),
+        )
 
     def _choose_primary(self, role: tuple[int, str] | None) -> str:
         """Returns the primary after this update: the declared one only if its epoch is the highest."""
@@ -344,14 +349,6 @@ class UpdateCheck:
         }
 
     def _refuse_unaccepted(self, losses: Sequence[Loss], accepted: Collection[str]) -> None:
-        refused = [loss for loss in losses if loss.name is not None and loss.name not in accepted]
-        if not refused:
-            return
-        names = [*self._settings.accept_loss, *(loss.name for loss in refused if loss.name)]
-        lines = [
-            "This update would lose data or stop brokers. Nothing was changed.",
-            *(f"  - {loss.text}." for loss in refused),
-            f"Undo the change. {describe_acceptance(self._owner).describe(names)}",
-            *list_ways_around(),
-        ]
-        raise RefusedError("\n".join(lines))
+        acceptance = describe_acceptance(self._owner)
+        listed = self._settings.accept_loss
+        refuse_unaccepted(losses, accepted, acceptance, listed, list_ways_around())

@@ -19,10 +19,10 @@ from warren.components.settings.models.topology.topology import (
 )
 from warren.components.settings.models.topology.vhost import Vhost, exchange_type
 from warren.components.settings.rabbitmq.arguments import APPLY_TO_EXCHANGES
-from warren.components.settings.rabbitmq.names import build_name_pattern
+from warren.components.settings.rabbitmq.names import build_name_pattern, build_names_pattern
 from warren.components.settings.rules.outside_links import has_upstream, list_federated_exchanges
 from warren.components.shared.json_types import Definition
-from warren.components.topology.definitions import BACKLOG_PRIORITY, build_names_pattern
+from warren.components.topology.definitions import BACKLOG_PRIORITY
 
 _MAX_EXCLUDED_BYTES = 10_000
 """Keeps a pattern below the size that Erlang compiles."""

@@ -67,7 +67,7 @@ def build_additions(
         "clusters": sorted(stack.cluster_names[link.from_] for link in incoming),
         # Also when empty: the key tells the plugin that all brokers know converted queues.
         "converting": sorted(
-            name for name, vhost in stack.topology.vhosts.items() if vhost.convert_classic_queues
+            name for name, vhost in stack.topology.vhosts.items() if vhost.converts_classic_queues
         ),
     }
     if stack.linked_queues:

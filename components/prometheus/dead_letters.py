@@ -10,16 +10,14 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache, partial
 
-from warren.components.settings.models.topology.routing import (
-    bindings_from,
-    find_alternate_exchange,
-)
-from warren.components.settings.models.topology.vhost import (
-    Vhost,
+from warren.components.settings.models.topology.deployed_policies import (
     compute_queue_settings,
-    exchange_type,
+    select_safe_policies,
 )
-from warren.components.settings.rabbitmq.policy_selection import select_policy
+from warren.components.settings.models.topology.routing import (
+    route_dead_letters,
+)
+from warren.components.settings.models.topology.vhost import Vhost
 
 _EXCHANGE, _ROUTING_KEY, _TTL = "dead-letter-exchange", "dead-letter-routing-key", "message-ttl"
 # Without a bound, dead letters that stay would raise no alert in a queue that is declared like a delay.
@@ -60,7 +58,7 @@ class _DeadLetterRoutes:
     def __init__(self, vhost: Vhost) -> None:
         self._vhost = vhost
         settings = {name: compute_queue_settings(vhost, name) for name in vhost.queues}
-        route = cache(partial(_route_dead_letters, vhost))
+        route = cache(partial(route_dead_letters, vhost))
         reached = {
             x: route(keys.get(_EXCHANGE), keys.get(_ROUTING_KEY)) for x, keys in settings.items()
         }
@@ -136,54 +134,15 @@ class _DeadLetterRoutes:
     def _list_targets_of_client_queues(self) -> Iterator[str]:
         """Yields the queues that get the dead letters of applications' own queues, by a policy."""
         policies, queues = self._vhost.policies, self._vhost.queues
-        applied = {name: select_policy(policies, queues[name].type, name) for name in queues}
+        applied = {
+            name: select_safe_policies(self._vhost, queues[name].type, name)[0].origin
+            for name in queues
+        }
         for key, policy in policies.items():
             declared = {name for name in applied if applied[name] == key}
             keys = policy.definition
             # A TTL may make delays of them, unless the policy also covers the queue at their end.
             if declared <= self._returning and (declared or _TTL not in keys):
-                yield from _route_dead_letters(
+                yield from route_dead_letters(
                     self._vhost, keys.get(_EXCHANGE), keys.get(_ROUTING_KEY)
                 )
-
-
-def _route_dead_letters(vhost: Vhost, start: object, key: object) -> frozenset[str]:
-    """Returns the declared queues that an exchange may route to, by this key or else by any."""
-    if not isinstance(start, str):
-        return frozenset()
-    if start == "":
-        return frozenset(name for name in vhost.queues if name == key)
-    queues: set[str] = set()
-    visited, todo = {start}, [start]
-    while todo:
-        exchange = todo.pop()
-        kind = exchange_type(vhost, exchange)
-        bindings = [
-            binding
-            for binding in bindings_from(vhost, exchange)
-            if key is None or _can_match(kind, binding.routing_key, str(key))
-        ]
-        queues |= {binding.queue for binding in bindings if binding.queue in vhost.queues}
-        ahead = {binding.to_exchange for binding in bindings}
-        if not bindings or (key is None and kind != "fanout"):
-            ahead.add(find_alternate_exchange(vhost, exchange))
-        new = {name for name in ahead if name is not None} - visited
-        visited |= new
-        todo += new
-    return frozenset(queues)
-
-
-def _can_match(kind: str | None, binding_key: str, key: str) -> bool:
-    if kind == "topic":
-        return _is_topic_match(binding_key.split("."), key.split("."))
-    return kind != "direct" or binding_key == key
-
-
-def _is_topic_match(pattern: Sequence[str], words: Sequence[str]) -> bool:
-    matched = {0}  # the numbers of words that the pattern so far can stand for
-    for part in pattern:
-        if part == "#" and matched:
-            matched = set(range(min(matched), len(words) + 1))
-        else:
-            matched = {n + 1 for n in matched if n < len(words) and part in ("*", words[n])}
-    return len(words) in matched

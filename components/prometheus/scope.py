@@ -17,6 +17,7 @@ from warren.components.settings.models.fence import build_fence, fenced_regions
 from warren.components.settings.models.links import registry
 from warren.components.settings.models.links.transports import SHOVEL
 from warren.components.settings.models.monitoring import AlertChange, Thresholds
+from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
 from warren.components.settings.models.topology.limits import UNLIMITED
 from warren.components.settings.models.topology.parameters import VhostShovel
 from warren.components.settings.models.topology.topology import (
@@ -223,9 +224,8 @@ def list_watched_queues(topology: Topology, brokers: int) -> Iterator[WatchedQue
             declared_size = queue.arguments.get(_SIZE_ARGUMENT)
             size = declared_size if isinstance(declared_size, int) else QUORUM_GROUP_SIZE
             members = min(size, brokers) if queue.type == "quorum" else 1
-            yield WatchedQueue(
-                vhost, name, queue.type, members, queue.max_length, waiting.get(name)
-            )
+            limit = compute_queue_settings(declared, name).get("max-length") or None
+            yield WatchedQueue(vhost, name, queue.type, members, limit, waiting.get(name))
 
 
 def total_connection_limit(topology: Topology) -> int:

@@ -49,7 +49,7 @@ def build_region_revision(
     exclusions = list_exclusions(settings.dr, settings.topology)
     excluded = [vhost for vhost, patterns in exclusions.items() if patterns is None]
     vhosts = settings.topology.vhosts
-    converting = sorted(name for name, vhost in vhosts.items() if vhost.convert_classic_queues)
+    converting = sorted(name for name, vhost in vhosts.items() if vhost.converts_classic_queues)
     return build_revision(region, documents, excluded, converting)
 
 

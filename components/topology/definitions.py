@@ -8,21 +8,29 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.topology.deployed_policies import (
+    OWN_PRIORITY,
+    build_vhost_policies,
+)
+from warren.components.settings.models.topology.exchanges import find_exchange
 from warren.components.settings.models.topology.limits import VhostLimits
 from warren.components.settings.models.topology.queues import Queue
 from warren.components.settings.models.topology.topology import Topology, vhost_limits
 from warren.components.settings.models.topology.users import User, detect_hash_algorithm
-from warren.components.settings.models.topology.vhost import Exchange, Vhost, effective_policy
-from warren.components.settings.rabbitmq.document_policies import OWN_POLICY
-from warren.components.settings.rabbitmq.names import build_names_pattern
+from warren.components.settings.models.topology.vhost import Binding, Exchange, Vhost
+from warren.components.settings.rabbitmq.document_policies import DocumentPolicy
+from warren.components.settings.rabbitmq.safe_policies import (
+    DEFAULT_POLICY,
+    NSERVICEBUS_DEFAULT_POLICY,
+)
 from warren.components.shared.converted_queues import CONVERTED, CONVERTED_MAX_PRIORITY
 from warren.components.shared.json_types import Definition
 from warren.components.state.fence import FENCE_PARAMETER
 from warren.components.topology.passwords import ALGORITHM, NO_CONNECTIONS, hash_password
-from warren.components.topology.permissions import define_permissions, define_topic_permissions
-
-OWN_PRIORITY = 100
-"""Priority of warren's own policies; those of users have up to 99."""
+from warren.components.topology.permissions import (
+    define_permissions,
+    define_topic_permissions,
+)
 
 BACKLOG_PRIORITY = OWN_PRIORITY + 1
 """Priority of policies on links' queues. Without one, the policy for queues of removed links applies."""
@@ -118,6 +126,12 @@ def build_definitions(
     """
     vhosts = topology.vhosts
     own_vhosts = {name: Vhost() for name in links.vhosts}
+    policies = {
+        name: build_vhost_policies(vhost, _collect_link_policy_keys(name, links))
+        for name, vhost in vhosts.items()
+    }
+    has_policymaker = any("policymaker" in user.tags for user in roles.values())
+    names = {DEFAULT_POLICY: NSERVICEBUS_DEFAULT_POLICY} if has_policymaker else {}
     global_parameters = [
         *([] if fence is None else [_define_fence_parameter(fence, topology, links)]),
         *links.global_parameters,
@@ -179,11 +193,9 @@ def build_definitions(
         ],
         "policies": [
             *(
-                policy
-                for vhost, content in vhosts.items()
-                for policy in _define_policies(
-                    vhost, content, _collect_link_policy_keys(vhost, links)
-                )
+                {"vhost": vhost, "name": names.get(name, name), **_define_policy(policy)}
+                for vhost, deployed in policies.items()
+                for name, policy in (deployed.shared | deployed.own).items()
             ),
             *links.policies,
         ],
@@ -191,9 +203,9 @@ def build_definitions(
             *(_define_vhost_limits(name, vhost_limits(topology, name)) for name in vhosts),
             *(_define_vhost_limits(name, VhostLimits()) for name in own_vhosts),
             *(
-                parameter
-                for vhost, content in vhosts.items()
-                for parameter in _define_operator_policies(vhost, content)
+                _define_operator_policy(vhost, name, policy)
+                for vhost, deployed in policies.items()
+                for name, policy in deployed.operator.items()
             ),
             *links.parameters,
         ],
@@ -297,10 +309,22 @@ def _define_bindings(vhost: str, content: Vhost) -> list[Definition]:
             "destination": binding.queue or binding.to_exchange,
             "destination_type": "queue" if binding.queue else "exchange",
             "routing_key": binding.routing_key,
-            "arguments": dict(binding.arguments),
+            "arguments": _define_binding_arguments(content, binding),
         }
         for binding in content.bindings
     ]
+
+
+def _define_binding_arguments(vhost: Vhost, binding: Binding) -> Definition:
+    """With `all` or `any`, a headers exchange would skip a header such as `x-tenant`, and so hand one tenant
+    the messages of another (`rabbit_exchange_type_headers`, match)."""
+    arguments: Definition = dict(binding.arguments)
+    if any(name.startswith("x-") for name in arguments.keys() - {"x-match"}):
+        exchange = find_exchange(vhost, binding.exchange)
+        if exchange and exchange.routing_type == "headers":
+            match = str(arguments.get("x-match", "all")).removesuffix("-with-x")
+            arguments["x-match"] = f"{match}-with-x"
+    return arguments
 
 
 def _collect_link_policy_keys(vhost: str, links: LinkDefinitions) -> dict[str, Definition]:
@@ -322,58 +346,16 @@ def _collect_link_policy_keys(vhost: str, links: LinkDefinitions) -> dict[str, D
     return by_queue
 
 
-def _define_policies(
-    vhost: str, content: Vhost, link_keys: Mapping[str, Definition]
-) -> list[Definition]:
-    """Returns the user's policies, and one for each queue with settings that need a policy.
-
-    Only one policy applies to a queue, so the queue's own includes the keys of the user's policy that would
-    otherwise apply. The queue's settings override them, and the keys that links need override both.
-    """
-    own: list[Definition] = []
-    for name, queue in content.queues.items():
-        keys = queue.policy_keys | link_keys.get(name, {})
-        if not keys:
-            continue
-        own.append(
-            {
-                "vhost": vhost,
-                "name": f"{OWN_POLICY}{name}",
-                "pattern": build_names_pattern([name]),
-                "apply-to": "queues",
-                "priority": OWN_PRIORITY,
-                "definition": {**effective_policy(content, name), **keys},
-            }
-        )
-    users = [
-        {
-            "vhost": vhost,
-            "name": key,
-            "pattern": policy.pattern,
-            "apply-to": policy.apply_to,
-            "priority": policy.priority,
-            "definition": dict(policy.definition),
-        }
-        for key, policy in content.policies.items()
-    ]
-    return [*users, *own]
+def _define_policy(policy: DocumentPolicy) -> Definition:
+    return {
+        "pattern": policy.pattern,
+        "apply-to": policy.apply_to,
+        "priority": policy.priority,
+        "definition": dict(policy.definition),
+    }
 
 
-def _define_operator_policies(vhost: str, content: Vhost) -> list[Definition]:
-    """Returns the operator policies as the parameters in which RabbitMQ stores them (`rabbit_policy`,
-    set_op).
-    """
-    return [
-        {
-            "vhost": vhost,
-            "component": "operator_policy",
-            "name": key,
-            "value": {
-                "pattern": policy.pattern,
-                "apply-to": policy.apply_to,
-                "priority": policy.priority,
-                "definition": dict(policy.definition),
-            },
-        }
-        for key, policy in content.operator_policies.items()
-    ]
+def _define_operator_policy(vhost: str, name: str, policy: DocumentPolicy) -> Definition:
+    """Returns the parameter in which RabbitMQ stores an operator policy (`rabbit_policy`, set_op)."""
+    value = _define_policy(policy)
+    return {"vhost": vhost, "component": "operator_policy", "name": name, "value": value}

@@ -101,7 +101,8 @@ class VhostDefinitions:
         self.links: dict[str, LinkBase] = {}
         self.roles: Dr | None = None
         self.parts: list[pulumi.Resource] = []
-        self._is_converting = bool(arguments.get(_CONVERSION))
+        self._conversion: bool | None = arguments.get(_CONVERSION)
+        self._accepted: Sequence[str] = arguments.get("accept_loss") or ()
         self._is_destroy_forced = bool(arguments.get("force_destroy"))
         self._lenders = {user: lender for user, lender in lenders.items() if lender}
 
@@ -118,17 +119,19 @@ class VhostDefinitions:
         )
 
     def check_effects(self) -> None:
-        """Warns of the declarations that RabbitMQ ignores, and announces new limits."""
+        """Warns of the declarations that RabbitMQ ignores, and refuses limits that drop waiting messages."""
         known = {name: region.facts.broker for name, region in self.regions.items()}
         brokers = {name: known.get(name) for name in self.clusters}
-        check_vhost_topology(self._identity.name, self.topology, brokers, self._parser.wording)
+        check_vhost_topology(
+            self._identity.name, self.topology, brokers, self._parser.wording, self._accepted
+        )
 
     def describe_inputs(self) -> dict[str, Any]:
         """The definitions are secret, so a preview shows what they are made from."""
         declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
         inputs: dict[str, Any] = {"declared": render_declared(declared)}
-        if self._is_converting:
-            inputs[_CONVERSION] = True
+        if self._conversion is not None:
+            inputs[_CONVERSION] = self._conversion
         return inputs
 
     def list_lenders_parts(self) -> list[pulumi.Resource]:
@@ -248,7 +251,7 @@ class VhostDefinitions:
             return replace(parser, others=others, with_rules=with_rules).parse(arguments).topology
 
         def parse_for_facts(facts: Mapping[str, ClusterFacts]) -> Topology:
-            parser.refuse(find_unreplicated(facts, is_converting=self._is_converting))
+            parser.refuse(find_unreplicated(facts, is_converting=bool(self._conversion)))
             topology = parse({key: describe_region(key, known) for key, known in facts.items()})
             overlong = find_overlong_roles(topology, facts, [one.broker for one in facts.values()])
             refuse_unsafe(overlong, parser.refuse_paths)
@@ -322,8 +325,6 @@ class VhostDefinitions:
             reference.facts, self._users.shared, self._users.hashes, self._brokers
         )
         document = known.apply(lambda values: self._render_document(name, *values))
-        if self._is_converting:
-            document = document.apply(lambda plain: add_conversion(plain, self.vhost))
         applied = OwnedDefinitions(
             f"{self._identity.name}-{name}",
             OwnedDefinitionsArgs(
@@ -367,13 +368,15 @@ class VhostDefinitions:
 
         candidates = self.clusters.keys() & {*facts.candidates}
         if not candidates > {cluster}:
-            return build(cluster)
+            return self._add_conversion(build(cluster), facts)
         documents = {name: build(name) for name in candidates}
         region = self.regions.get(cluster)
         exclusions = list_exclusions(region.settings.dr, Topology()) if region else {}
         excluded = [vhost for vhost, patterns in exclusions.items() if patterns is None]
         group = f"{facts.context.prefix}vhost/{self.vhost}"
-        return {
-            **documents[cluster],
-            "owner": {"revision": build_vhost_revision(group, documents, excluded)},
-        }
+        owner = {"revision": build_vhost_revision(group, documents, excluded)}
+        return self._add_conversion({**documents[cluster], "owner": owner}, facts)
+
+    def _add_conversion(self, document: dict[str, Any], facts: ClusterFacts) -> dict[str, Any]:
+        is_converting = self._conversion is not False and facts.failover == "replicated"
+        return add_conversion(document, self.vhost) if is_converting else document

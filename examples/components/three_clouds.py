@@ -90,7 +90,7 @@ shop = mq.VirtualHost(
     exchanges={"orders": {"type": "topic"}},
     queues={
         "orders.work": {},
-        "outbox": {"delivery_limit": -1, "regions": ["use1", "swe"]},
+        "outbox": {"regions": ["use1", "swe"]},
     },
     bindings=[
         {"exchange": "orders", "queue": "orders.work"},

@@ -2,7 +2,6 @@
 
 from warren.policies.rules import (
     clusters,
-    definitions,
     identity,
     keys,
     links,
@@ -17,7 +16,6 @@ from warren.policies.rules import (
 RULES = (
     *pods.RULES,
     *objects.RULES,
-    *definitions.RULES,
     *services.RULES,
     *storage.RULES,
     *clusters.RULES,

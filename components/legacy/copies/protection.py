@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from warren.components.legacy.copies.link_kind import CopyLink, find_copy_obstacle
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.base import LinkBase
+from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
 from warren.components.settings.models.topology.exchanges import exchanges_in_use
 from warren.components.settings.models.topology.routing import (
     dead_letter_targets,
@@ -14,11 +15,7 @@ from warren.components.settings.models.topology.routing import (
     reachable_queues,
 )
 from warren.components.settings.models.topology.topology import is_in_region
-from warren.components.settings.models.topology.vhost import (
-    Vhost,
-    compute_queue_settings,
-    exchange_type,
-)
+from warren.components.settings.models.topology.vhost import Vhost, exchange_type
 from warren.components.settings.rules.protection import Cause, Gap, find_intrinsic_cause
 
 _LIST = "List {them} in dr.copies, together with all other vhosts and exchanges to copy"

@@ -20,7 +20,7 @@ from warren.components.settings.models.links.shovel import ShovelDestination, Sh
 from warren.components.settings.models.monitoring import Monitoring
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.peer_record import PeerRecord
-from warren.components.settings.models.stack import Settings, Tls
+from warren.components.settings.models.stack import LossName, Settings, Tls
 from warren.components.settings.models.topology.parameters import Lifetime
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User, VhostName
@@ -145,6 +145,11 @@ VirtualHostArguments = create_model(
         False,
         "Whether deleting the component also deletes queues with messages. It has to be deployed before the "
         "deletion.",
+    ),
+    accept_loss=_define_field(
+        list[LossName],
+        [],
+        "What the next update may drop, as its refusal names it: messages/VHOST. Remove it afterwards.",
     ),
     **take_fields(Topology, "password_generations"),
     **take_fields_except(Vhost, "shovels", "upstreams"),

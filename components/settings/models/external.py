@@ -11,15 +11,14 @@ from urllib.parse import urlsplit
 from pydantic import AfterValidator, Field
 
 from warren.components.settings.models.links.base import LinkBase
+from warren.components.settings.models.topology.deployed_policies import (
+    compute_queue_settings,
+    effective_policy,
+)
 from warren.components.settings.models.topology.parameters import UPSTREAM_KEY, UPSTREAM_PATTERN_KEY
 from warren.components.settings.models.topology.routing import bindings_from
 from warren.components.settings.models.topology.topology import Topology
-from warren.components.settings.models.topology.vhost import (
-    Vhost,
-    compute_queue_settings,
-    effective_policy,
-    exchange_type,
-)
+from warren.components.settings.models.topology.vhost import Vhost, exchange_type
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import (
     Finding,

@@ -109,7 +109,7 @@ _MIN_VALIDITY_MS = 3_600_000
 
 def _validate_loss_name(name: str) -> str:
     if not re.fullmatch(
-        "ca|(region|brokers|series|untested|vhost|volume|secret|lease|standby)/.+", name
+        "ca|(region|brokers|series|untested|vhost|messages|volume|secret|lease|standby)/.+", name
     ):
         raise ValueError(
             f"'{name[:60]}' names no loss; copy the name from the refusal, such as region/west"
@@ -172,8 +172,8 @@ class Settings(Model):
     accept_loss: list[LossName] = Field(
         default_factory=list[str],
         description="What the next update may destroy, as its refusal names it: region/NAME, brokers/REGION, "
-        "series/REGION, vhost/NAME, volume/NAME, secret/NAME, lease/REGION, standby/REGION or ca. Remove "
-        "it after that update.",
+        "series/REGION, vhost/NAME, messages/VHOST, volume/NAME, secret/NAME, lease/REGION, "
+        "standby/REGION or ca. Remove it after that update.",
     )
     regions: dict[Label, Region] = Field(min_length=1, description="By name.")
     links: list[Link] = Field(

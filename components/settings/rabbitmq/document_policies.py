@@ -19,6 +19,10 @@ from warren.components.settings.rabbitmq.policy_selection import (
 OWN_POLICY = "warren.queue."
 """Begins the name of the policy that has one queue's settings. The queue's name follows."""
 
+DEFAULT_PRIORITY = -101
+"""Priority of the policy for the quorum queues to which no other one applies. Anybody's policy may take its
+place, so it promises nothing."""
+
 _Object = Mapping[str, Any]
 
 
@@ -87,11 +91,11 @@ class VhostPolicies:
         )
 
     def compute_promise(self, kind: str, name: str) -> dict[str, Any]:
-        """Returns the same, but with a queue's own policy even if RabbitMQ skips it."""
+        """Returns the same without the default policy, and with a queue's own even if RabbitMQ skips it."""
         own = None if kind == EXCHANGE else self.own.get(f"{OWN_POLICY}{name}")
-        if own is None:
-            return self.compute_definition(kind, name)
-        return merge_operator_policy(own.definition, select_definition(self.operator, kind, name))
+        shared = {key: one for key, one in self.shared.items() if one.priority != DEFAULT_PRIORITY}
+        keys = own.definition if own else select_definition(shared, kind, name)
+        return merge_operator_policy(keys, select_definition(self.operator, kind, name))
 
     def compute_settings(self, queue: _Object) -> dict[str, Any]:
         """Returns the values in effect on a document's queue."""

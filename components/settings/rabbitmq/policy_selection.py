@@ -24,7 +24,7 @@ EXCHANGE = "exchange"
 """The kind of an exchange. The kind of a queue is its type."""
 
 DEFAULT_DELIVERY_LIMIT = 20
-"""The delivery limit of a quorum queue that declares none."""
+"""RabbitMQ's delivery limit for a quorum queue that gets none from an argument or a policy."""
 
 Keys = Mapping[str, Any]
 """A policy's definition, or a queue's arguments."""

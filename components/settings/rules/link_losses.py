@@ -8,10 +8,11 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.links.base import LinkBase, enumerate_links
 from warren.components.settings.models.links.shovel import ShovelLink
 from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
 from warren.components.settings.models.topology.parameters import OnRestart, VhostShovel
 from warren.components.settings.models.topology.routing import reachable_nodes
 from warren.components.settings.models.topology.topology import Topology, vhost_in_region
-from warren.components.settings.models.topology.vhost import Vhost, compute_queue_settings
+from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.policy_selection import DEFAULT_DELIVERY_LIMIT
 from warren.components.settings.validation.model import Finding, prefix_findings
 from warren.components.shared.argument_names import is_stack_shaped

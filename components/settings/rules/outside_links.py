@@ -15,6 +15,10 @@ from warren.components.settings.models.links.outside import (
     OutsideShovel,
 )
 from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.topology.deployed_policies import (
+    effective_policy,
+    select_safe_policies,
+)
 from warren.components.settings.models.topology.exchanges import find_exchange, match_exchanges
 from warren.components.settings.models.topology.parameters import (
     UPSTREAM_KEY,
@@ -27,9 +31,9 @@ from warren.components.settings.models.topology.topology import (
     needs_template,
     topology_in_region,
 )
-from warren.components.settings.models.topology.vhost import Vhost, effective_policy
+from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.patterns import matches_pattern
-from warren.components.settings.rabbitmq.policy_selection import EXCHANGE, select_definition
+from warren.components.settings.rabbitmq.policy_selection import EXCHANGE
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.links import find_auto_delete_ends
 from warren.components.settings.rules.routing_loops import list_queue_readers, validate_link_routes
@@ -92,7 +96,7 @@ def list_federated_exchanges(vhost: Vhost, upstream: str) -> Iterator[str]:
         for name in match_exchanges(vhost, policy.pattern)
     }
     for name in sorted(matched):
-        definition = select_definition(vhost.policies, EXCHANGE, name)
+        definition = select_safe_policies(vhost, EXCHANGE, name)[0].declared
         exchange = find_exchange(vhost, name)
         if exchange is not None and not exchange.internal and has_upstream(definition, upstream):
             yield name

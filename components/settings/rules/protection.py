@@ -11,12 +11,13 @@ from typing import Any, Literal, Protocol, get_args
 
 from warren.components.settings.models.dr import Dr, list_exclusions, select_patterns
 from warren.components.settings.models.links.base import LinkBase
+from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
 from warren.components.settings.models.topology.topology import (
     Topology,
     is_in_region,
     topology_in_region,
 )
-from warren.components.settings.models.topology.vhost import Vhost, compute_queue_settings
+from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.shared.argument_names import is_stack_shaped, name_key
 from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
@@ -43,8 +44,8 @@ _TEXTS: Mapping[Cause, tuple[str, str]] = {
     "classic": (
         "a failover fills only quorum queues, not classic ones",
         "Use type: quorum, without the arguments that only classic queues have, such as x-max-priority; "
-        "an existing queue has to be drained and deleted first. With dr.replicate: queues, the vhost's "
-        "convert_classic_queues lets applications declare it as before (docs/converted-queues.md)",
+        "an existing queue has to be drained and deleted first. With dr.replicate: queues, "
+        "converted: true lets applications declare it as before (docs/converted-queues.md)",
     ),
     "regional": (
         "`regions` leaves out a standby",

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.backup import find_unsaved_messages
+from warren.components.settings.rules.ignored import find_unsafe_declarations
 from warren.components.settings.rules.link_losses import find_lossy_links, find_lossy_shovels
 from warren.components.settings.rules.load_balancers import find_unsafe_load_balancers
 from warren.components.settings.rules.primary_links import find_fixed_sources
@@ -35,6 +36,7 @@ _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
 )
 
 _TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = (
+    find_unsafe_declarations,
     find_unnamed_vhosts,
     find_restricted_administrators,
     find_lossy_shovels,

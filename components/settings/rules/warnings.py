@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from warren.components.settings.models.stack import Settings
-from warren.components.settings.models.topology.exchanges import exchanges_in_use, find_exchange
+from warren.components.settings.models.topology.exchanges import exchanges_in_use
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.backup import list_identity_warnings
 from warren.components.settings.rules.certificates import list_certificate_warnings
-from warren.components.settings.rules.converted_queues import list_quorum_default_warnings
 from warren.components.settings.rules.dns_names import list_name_server_warnings
 from warren.components.settings.rules.external_dns import list_external_dns_warnings
 from warren.components.settings.rules.external_warnings import list_external_warnings
@@ -59,9 +58,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
         *format_warnings(("topology",), find_idle_producers(settings.topology)),
-        *_list_binding_warnings(settings.topology),
         *dict.fromkeys(list_certificate_warnings(settings)),
-        *list_quorum_default_warnings(settings),
         *_list_backup_warnings(settings),
         *list_window_warnings(settings),
         *list_monitoring_warnings(settings),
@@ -106,22 +103,6 @@ def find_idle_producers(topology: Topology) -> Iterator[Finding]:
                 "exchange with a binding. To publish straight to queues, write role: application, with "
                 "the permission write: ^amq[.]default$",
             )
-
-
-def _list_binding_warnings(topology: Topology) -> Iterator[str]:
-    for name, vhost in topology.vhosts.items():
-        for number, binding in enumerate(vhost.bindings):
-            exchange = find_exchange(vhost, binding.exchange)
-            if (
-                exchange
-                and exchange.type == "direct"
-                and "routing_key" not in binding.model_fields_set
-            ):
-                yield (
-                    f"{name_key('topology.vhosts', name, 'bindings', number, 'routing_key')}: missing, and "
-                    f"the direct exchange {binding.exchange} takes the default '#' literally; write the "
-                    "key that publishers use"
-                )
 
 
 def _list_backup_warnings(settings: Settings) -> Iterator[str]:

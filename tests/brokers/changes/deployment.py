@@ -42,6 +42,7 @@ _AGENT_MODULES = (
     "backlogs",
     "broker",
     "cache",
+    "dead_letters",
     "leaked_links",
     "log",
     "reasons",

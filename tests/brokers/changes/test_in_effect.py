@@ -16,12 +16,12 @@ from tests.brokers.changes.lone_broker import apply_document, render_document
 from tests.brokers.changes.topologies import DEAD_LETTER_EXCHANGES, draw_objects, draw_vhost
 from tests.brokers.oracle.dice import Dice
 from tests.support.vhost_programs import FORMS, LIMITED
+from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
 from warren.components.settings.models.topology.routing import (
     bindings_from,
     find_alternate_exchange,
 )
 from warren.components.settings.models.topology.topology import Topology
-from warren.components.settings.models.topology.vhost import compute_queue_settings
 from warren.components.settings.rabbitmq.arguments import POLICY_KEYS, QUEUE_TYPES
 from warren.components.settings.rabbitmq.document_policies import index_policies
 from warren.components.settings.rabbitmq.policy_selection import UNSUPPORTED_KEYS
@@ -138,6 +138,14 @@ def test_job_and_status_report_a_setting_that_an_undeclared_policy_displaces(bro
     remedy = str(failure.value).partition("delete it (")[2].partition("), and run up")[0]
     assert shlex.split(remedy)[-1] == "by hand"
     broker.broker.run_commands(remedy)
+    apply_document(broker, document)
+    assert list_drift(broker, document) == []
+
+
+def test_anybodys_policy_may_take_the_place_of_the_default_policy(broker):
+    document = render_document("components", LIMITED)
+    apply_document(broker, document)
+    broker.put("policies", "shop", "by hand", pattern="^parked$", definition={"delivery-limit": 9})
     apply_document(broker, document)
     assert list_drift(broker, document) == []
 

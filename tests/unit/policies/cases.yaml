@@ -105,13 +105,6 @@ sources-named:
     spec.ports: [[{ port: 5671.0, targetPort: amqps }]]
     spec.loadBalancerSourceRanges:
       [[198.51.100.0/24], null, [0.0.0.0/0], [0.0.0.0/1, 128.0.0.0/1], ["2000::/3"]]
-declarations-in-effect:
-  kubernetes:core/v1:Secret:
-    stringData:
-      - definitions.json: '{"vhosts": [{"name": "v"}]}'
-      - definitions.json: >-
-          {"vhosts": [{"name": "v"}],
-          "exchanges": [{"vhost": "v", "name": "e", "type": "topic", "arguments": {"hash-header": "id"}}]}
 sources-enforced:
   kubernetes:networking.k8s.io/v1:Ingress:
     metadata.labels: [*labels]

@@ -50,7 +50,7 @@ def test_policy_pack_agrees_with_the_rules(analyzer, case):
 
 
 def test_a_team_makes_an_advisory_rule_mandatory_by_the_packs_config():
-    (case,) = (case for case in CASES if case.rule == "declarations-in-effect")
+    (case,) = (case for case in CASES if case.rule == "certificate-lifetime")
     own = _PolicyAnalyzerServicer("warren", "1", build_policies(), EnforcementLevel.MANDATORY, None)
     request = analyzer_pb2.AnalyzeRequest(type=case.type, properties=struct(case.bad[0]), urn=URN)
 
@@ -66,16 +66,6 @@ def test_a_team_makes_an_advisory_rule_mandatory_by_the_packs_config():
     config = {case.rule: analyzer_pb2.PolicyConfig(enforcementLevel=analyzer_pb2.MANDATORY)}
     own.Configure(analyzer_pb2.ConfigureAnalyzerRequest(policyConfig=config), None)
     assert read_level() == analyzer_pb2.MANDATORY
-
-
-def test_the_definitions_of_another_broker_do_not_break_the_pack(analyzer):
-    document = {"vhosts": [{"name": "v"}], "queues": [{"name": "without a vhost"}]}
-    inputs = struct({"stringData": {"definitions.json": json.dumps(document)}})
-    request = analyzer_pb2.AnalyzeRequest(
-        type="kubernetes:core/v1:Secret", properties=inputs, urn="urn:pulumi:a::b::x::x"
-    )
-    found = {item.policyName for item in analyzer.Analyze(request, None).diagnostics}
-    assert "declarations-in-effect" not in found
 
 
 def test_unknown_values_are_no_violation_and_no_crash(analyzer: _PolicyAnalyzerServicer) -> None:

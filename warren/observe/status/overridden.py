@@ -49,7 +49,8 @@ def _list_vhosts_with_users_policies(live: _Document) -> set[str]:
     operators = [
         one for one in live.get("parameters") or () if one["component"] == "operator_policy"
     ]
-    policies = [one for one in live.get("policies") or () if not one["name"].startswith("warren.")]
+    own = ("warren.", "warren-default")
+    policies = [one for one in live.get("policies") or () if not one["name"].startswith(own)]
     return {one["vhost"] for one in (*policies, *operators)}
 
 

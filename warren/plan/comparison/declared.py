@@ -38,7 +38,7 @@ def describe_protection(settings: Settings | None) -> dict[str, Any]:
     # An earlier release's settings lack these keys.
     ordered = [[item.vhost, item.queues or ""] for item in getattr(settings.dr, "ordered", ())]
     converting = {
-        name: vhost.convert_classic_queues
+        name: getattr(vhost, "converts_classic_queues", vhost.convert_classic_queues)
         for name, vhost in settings.topology.vhosts.items()
         if hasattr(vhost, "convert_classic_queues") and settings.dr.replicates_queues
     }

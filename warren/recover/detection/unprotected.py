@@ -206,8 +206,8 @@ def list_notes(inventory: Inventory, source: str, standby: str) -> Iterator[str]
 def suggest_protection(*, is_replicated: bool) -> str:
     """Returns the remedy for messages that a failover would not carry."""
     remedy = (
-        "Make classic queues quorum queues: write convert_classic_queues: true for their vhost. Existing "
-        "ones keep their type until they are drained and deleted (docs/converted-queues.md)"
+        "Drain and delete the classic queues: applications then declare them again as quorum queues, unless "
+        "their vhost has convert_classic_queues: false (docs/converted-queues.md)"
     )
     if is_replicated:
         return remedy

@@ -16,5 +16,7 @@ What converted queues cost:
 
 def describe_conversion_cost(settings: Settings) -> str:
     """Returns a paragraph of the import's report; nothing if no vhost converts queues."""
-    is_converting = any(vhost.convert_classic_queues for vhost in settings.topology.vhosts.values())
+    is_converting = settings.dr.replicates_queues and any(
+        vhost.converts_classic_queues for vhost in settings.topology.vhosts.values()
+    )
     return f"{COST}\n" if is_converting else ""

@@ -95,7 +95,6 @@ def convert_to_stack(
             source.configuration.get("default_queue_type"),
             has_plugin=has_plugin,
         )
-        shovel_safety.lift_delivery_limits(topology.get("vhosts", {}), notes)
         values = _assemble_values(source, target, topology, deepcopy(broker), notes)
         with _without_conversion(topology):
             obstacles = _add_dr_settings(values, source, stack, notes, has_plugin=has_plugin)
@@ -205,7 +204,7 @@ def _add_dr_settings(
 @contextmanager
 def _without_conversion(topology: JsonObject) -> Generator[None]:
     """Turns off, for a while, the keys that are invalid until `dr.replicate` is chosen."""
-    defaults = {"convert_classic_queues": False, "converted": False, "max_priority": None}
+    defaults = {"converted": False, "max_priority": None}
     chosen = [
         (item, key, item[key])
         for vhost in topology.get("vhosts", {}).values()

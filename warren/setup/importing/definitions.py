@@ -7,10 +7,14 @@ from typing import Any, cast
 
 from warren.components.settings.models.topology.parameters import UPSTREAM_KEY
 from warren.components.settings.models.topology.vhost import BUILT_IN_EXCHANGE_TYPES
+from warren.components.settings.rabbitmq.exchange_types import DELAYED
+from warren.components.settings.rules.ignored.bindings import list_unread_parts
+from warren.components.settings.validation.model import Loc
 from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
 from warren.setup.importing import external
 from warren.setup.importing.definition_keys import select_items
+from warren.setup.importing.dropping import keep_drop_head
 from warren.setup.importing.external_clusters import ExternalClusters
 from warren.setup.importing.known_keys import is_empty, note_replaced_values
 from warren.setup.importing.notes import Notes
@@ -126,6 +130,8 @@ def convert_topology(
         )
         exported = {**sections, "policies": given}
         keep_effective_policies(exported, vhost, loc, notes, is_from_3=old.startswith("3."))
+        keep_drop_head(vhost, loc, notes)
+        _drop_unread_filters(vhost, loc, notes)
         _note_unsupported_parameters(sections["parameters"], name, notes)
     for name, vhost in vhosts.items():
         _add_vhost_limits(name, vhost, by_vhost["parameters"].get(name, []), notes)
@@ -257,6 +263,20 @@ def _convert_binding(item: JsonObject) -> JsonObject:
         "routing_key": item.get("routing_key", ""),
     }
     return settings | ({"arguments": dict(item["arguments"])} if item.get("arguments") else {})
+
+
+def _drop_unread_filters(vhost: JsonObject, loc: Loc, notes: Notes) -> None:
+    """Removes the keys and arguments of bindings that their exchanges have not read. `up` refuses those."""
+    for number, binding in enumerate(vhost.get("bindings", ())):
+        name = binding["exchange"]
+        kind = mapping_at(vhost, "exchanges", name).get("type") or BUILT_IN_EXCHANGE_TYPES.get(name)
+        if kind in (None, DELAYED):
+            continue
+        for part in list_unread_parts(kind, binding["routing_key"], binding.get("arguments", ())):
+            dropped = binding.pop(part)
+            what = f"the key '{dropped}'" if part == "routing_key" else ", ".join(dropped)
+            text = f"without {what}, which a {kind} exchange does not read"
+            notes.add_change((*loc, "bindings", number), text)
 
 
 def _convert_vhost_metadata(item: JsonObject, notes: Notes) -> JsonObject:

@@ -122,7 +122,7 @@ def _read_queue(
 def _find_strangers(policies: Policies, queues: Sequence[_Queue]) -> dict[str, list[str]]:
     """Returns by policy the queues for which it now comes before the policy that they had.
 
-    That includes a policy that RabbitMQ still skips for a queue, since `up` would warn of it.
+    That includes a policy that RabbitMQ still skips for a queue, since warren would give the queue its keys.
     """
     strangers = defaultdict[str, list[str]](list)
     for queue in queues:
@@ -165,9 +165,9 @@ def _select_read_keys(definition: Keys, kind: str) -> dict[str, Any]:
 
 
 def note_ignored_declarations(settings: Settings, notes: Notes) -> None:
-    """Notes what the imported brokers have ignored too, and each `up` warns of."""
+    """Notes what the imported brokers have ignored too, and `up` refuses."""
     for name, vhost in settings.topology.vhosts.items():
         for finding in find_ignored(vhost, settings.dr.primary):
-            if finding.is_violation:
+            if finding.is_unsafe:
                 loc = ("topology", "vhosts", name, *finding.loc)
-                notes.add_change(loc, f"`up` warns of this until you change it: {finding.text}")
+                notes.add_change(loc, f"`up` refuses this until you change it: {finding.text}")

@@ -20,7 +20,6 @@ from warren.components.shared.converted_queues import (
 from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.policies import find_classic_policy_keys
-from warren.setup.new_project.stack import CLASSIC_DEFAULT, CONVERSION
 
 RELAXED_REDECLARATION_KEY = "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration"
 """Key of rabbitmq.conf: applications may go on to declare a quorum queue as a classic one."""
@@ -83,10 +82,19 @@ def choose_queue_defaults(
     was_converting = any(CONVERTED in item.get("arguments", ()) for item in queues)
     is_kept = default_type == "stream" or (default_type == "quorum" and not was_converting)
     settings: JsonObject = {"default_queue_type": default_type} if is_kept else {}
-    if has_plugin or not is_kept:
-        key, value, remark = CONVERSION if has_plugin else CLASSIC_DEFAULT
-        settings[key] = value
-        notes.add_change((*loc, key), remark)
+    if has_plugin:
+        notes.add_change(
+            loc,
+            "durable queues that applications declare become replicated quorum queues, even if they ask "
+            "for classic (docs/converted-queues.md)",
+        )
+    elif not is_kept:
+        settings["default_queue_type"] = "classic"
+        notes.add_change(
+            (*loc, "default_queue_type"),
+            "new queues without a type are classic, each on one broker: without a standby, quorum queues "
+            "refuse x-max-priority (docs/converted-queues.md)",
+        )
     return settings
 
 

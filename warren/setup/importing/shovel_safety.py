@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
 from warren.components.settings import Settings
@@ -15,40 +15,8 @@ from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.definitions import section_items
 from warren.setup.importing.external_clusters import ExternalClusters
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.policies import find_matching_names
 from warren.setup.importing.uris import LeftOutError, convert_uris
 from warren.values import mapping_at
-
-_LIMITING_KEYS = ("delivery-limit", "dead-letter-exchange")
-
-
-def lift_delivery_limits(vhosts: Mapping[str, JsonObject], notes: Notes) -> None:
-    """Lifts the default delivery limit of the quorum queues that shovels consume, as the settings require."""
-    for own, vhost in vhosts.items():
-        for shovel in vhost.get("shovels", {}).values():
-            source = shovel["source"]
-            name, key = source.get("vhost", own), str(source.get("queue"))
-            if "external" not in source and _has_default_limit(vhosts.get(name, {}), key):
-                vhosts[name]["queues"][key]["delivery_limit"] = -1
-                notes.add_change(
-                    ("topology", "vhosts", name, "queues", key),
-                    "delivery_limit -1 instead of RabbitMQ's 20: a shovel consumes the queue, and each of "
-                    "its reconnects counts as a delivery",
-                )
-
-
-def _has_default_limit(vhost: JsonObject, name: str) -> bool:
-    queue = mapping_at(vhost, "queues", name)
-    return (
-        queue.get("type") == "quorum"
-        and "delivery_limit" not in queue
-        and not any(f"x-{key}" in queue.get("arguments", ()) for key in _LIMITING_KEYS)
-        and not any(
-            policy["definition"].keys() & _LIMITING_KEYS
-            and find_matching_names(policy["pattern"], [name])
-            for policy in vhost.get("policies", {}).values()
-        )
-    )
 
 
 def settle_shovel_losses(values: JsonObject, settings: Settings, notes: Notes) -> bool:

@@ -31,22 +31,6 @@ _EXAMPLE = {
 }
 """The example vhost of a new stack."""
 
-CONVERSION = (
-    "convert_classic_queues",
-    True,
-    "durable queues that applications declare become replicated quorum queues, even if they ask for "
-    "classic (docs/converted-queues.md)",
-)
-"""The key, value and comment of a new vhost in a stack that replicates queues."""
-
-CLASSIC_DEFAULT = (
-    "default_queue_type",
-    "classic",
-    "new queues without a type are classic, each on one broker: without dr.replicate: queues, quorum queues "
-    "lose delayed jobs and refuse x-max-priority (docs/converted-queues.md)",
-)
-"""The same in any other stack."""
-
 
 @dataclass(frozen=True)
 class NewStackOptions:
@@ -94,10 +78,8 @@ def build_starter_settings(target: NewStackOptions, stack: str) -> tuple[JsonObj
         WarrenError: the target's values are invalid, or clients' ranges are unknown; exit code 2.
     """
     values, remarks = build_base_settings(target, {})
-    key, value, remark = CONVERSION if "replicate" in values["dr"] else CLASSIC_DEFAULT
-    values["topology"] = {"vhosts": {"shop": {key: value, **_EXAMPLE}}}
+    values["topology"] = {"vhosts": {"shop": dict(_EXAMPLE)}}
     remarks["topology",] = ["an example, for the users producer and consumer; write your own"]
-    remarks["topology", "vhosts", "shop", key] = [remark]
     try:
         parse(values, stack)
     except SettingsError as error:

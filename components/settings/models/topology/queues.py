@@ -27,8 +27,8 @@ class Queue(Model):
     )
     converted: bool = Field(
         default=False,
-        description="Applications may declare and use this quorum queue as a classic one. Write "
-        "`delivery_limit: -1` too, unless a policy sets it. Needs `dr.replicate: queues`, and can't be "
+        description="Applications may declare and use this quorum queue as a classic one. "
+        "Needs `dr.replicate: queues`, and can't be "
         "turned on once the queue exists. See docs/converted-queues.md.",
     )
     durable: bool = Field(
@@ -51,7 +51,7 @@ class Queue(Model):
     )
     overflow: Literal["drop-head", "reject-publish"] | None = Field(
         default=None,
-        description="What a full queue does: drop its oldest messages, or reject new ones.",
+        description="What a full queue does: reject new messages, which is the default, or drop its oldest.",
     )
     message_ttl: Duration | None = Field(default=None, description="Age at which messages expire.")
     dead_letter_exchange: ExchangeName | None = Field(
@@ -62,10 +62,16 @@ class Queue(Model):
     dead_letter_routing_key: RoutingKey | None = Field(
         default=None, description="Routing key of dead-lettered messages."
     )
+    dead_letter_strategy: Literal["at-least-once", "at-most-once"] | None = Field(
+        default=None,
+        description="By default a quorum queue keeps a dead letter until another queue has it. With "
+        "`at-most-once`, or with `overflow: drop-head`, a dead letter without a route is dropped.",
+    )
     delivery_limit: Annotated[int, Field(ge=-1)] | None = Field(
         default=None,
         description="Redeliveries after which a quorum queue drops or dead-letters a message; -1 for no "
-        "limit. RabbitMQ 4.3 and later do not count messages that a consumer requeues itself.",
+        "limit. The default is 20 with a dead-letter exchange, and no limit without one. RabbitMQ 4.3 "
+        "and later do not count messages that a consumer requeues itself.",
     )
     # The maximum is RabbitMQ's. Its 0 means the same as no key.
     max_priority: Annotated[int, Field(ge=1, le=255)] | None = Field(
@@ -99,6 +105,7 @@ class Queue(Model):
             "message-ttl": duration_ms(self.message_ttl) if self.message_ttl else None,
             "dead-letter-exchange": self.dead_letter_exchange,
             "dead-letter-routing-key": self.dead_letter_routing_key,
+            "dead-letter-strategy": self.dead_letter_strategy,
             "delivery-limit": self.delivery_limit,
         }
         return {key: value for key, value in keys.items() if value is not None}

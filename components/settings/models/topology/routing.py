@@ -5,34 +5,23 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from functools import lru_cache
 
-from warren.components.settings.models.topology.vhost import Binding, Vhost
-from warren.components.settings.rabbitmq.policy_selection import EXCHANGE, select_definition
+from warren.components.settings.models.topology.deployed_policies import select_safe_policies
+from warren.components.settings.models.topology.vhost import Binding, Vhost, exchange_type
+from warren.components.settings.rabbitmq.policy_selection import EXCHANGE
+from warren.components.shared.identity_key import IdentityKey
 
 RoutingNode = tuple[str, str]
 """An exchange or a queue: "exchange" or "queue", and its name."""
 
 
 def bindings_from(vhost: Vhost, exchange: str) -> Sequence[Binding]:
-    return _index_by_source(_BindingsCacheKey(vhost.bindings)).get(exchange, ())
-
-
-class _BindingsCacheKey:
-    """A vhost's bindings as a cache's key, by identity: settings never change, but lists have no hash."""
-
-    def __init__(self, bindings: Sequence[Binding]) -> None:
-        self.bindings = bindings
-
-    def __hash__(self) -> int:
-        return id(self.bindings)
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, _BindingsCacheKey) and other.bindings is self.bindings
+    return _index_by_source(IdentityKey(vhost.bindings)).get(exchange, ())
 
 
 @lru_cache(maxsize=8)
-def _index_by_source(key: _BindingsCacheKey) -> Mapping[str, Sequence[Binding]]:
+def _index_by_source(key: IdentityKey[list[Binding]]) -> Mapping[str, Sequence[Binding]]:
     index: dict[str, list[Binding]] = {}
-    for item in key.bindings:
+    for item in key.value:
         index.setdefault(item.exchange, []).append(item)
     return index
 
@@ -42,7 +31,7 @@ def find_alternate_exchange(vhost: Vhost, exchange: str) -> str | None:
     declared = vhost.exchanges.get(exchange)
     if declared is not None and declared.alternate_exchange is not None:
         return declared.alternate_exchange
-    named = select_definition(vhost.policies, EXCHANGE, exchange).get("alternate-exchange")
+    named = select_safe_policies(vhost, EXCHANGE, exchange)[0].declared.get("alternate-exchange")
     return named if isinstance(named, str) else None
 
 
@@ -84,3 +73,45 @@ def reachable_nodes(
         visited |= new
         todo += new
     return visited
+
+
+def route_dead_letters(vhost: Vhost, start: object, key: object) -> frozenset[str]:
+    """Returns the declared queues that an exchange may route to, by this key or else by any."""
+    if not isinstance(start, str):
+        return frozenset()
+    if start == "":
+        return frozenset(name for name in vhost.queues if name == key)
+    queues: set[str] = set()
+    visited, todo = {start}, [start]
+    while todo:
+        exchange = todo.pop()
+        kind = exchange_type(vhost, exchange)
+        bindings = [
+            binding
+            for binding in bindings_from(vhost, exchange)
+            if key is None or _can_match(kind, binding.routing_key, str(key))
+        ]
+        queues |= {binding.queue for binding in bindings if binding.queue in vhost.queues}
+        ahead = {binding.to_exchange for binding in bindings}
+        if not bindings or (key is None and kind != "fanout"):
+            ahead.add(find_alternate_exchange(vhost, exchange))
+        new = {name for name in ahead if name is not None} - visited
+        visited |= new
+        todo += new
+    return frozenset(queues)
+
+
+def _can_match(kind: str | None, binding_key: str, key: str) -> bool:
+    if kind == "topic":
+        return _is_topic_match(binding_key.split("."), key.split("."))
+    return kind != "direct" or binding_key == key
+
+
+def _is_topic_match(pattern: Sequence[str], words: Sequence[str]) -> bool:
+    matched = {0}  # the numbers of words that the pattern so far can stand for
+    for part in pattern:
+        if part == "#" and matched:
+            matched = set(range(min(matched), len(words) + 1))
+        else:
+            matched = {n + 1 for n in matched if n < len(words) and part in ("*", words[n])}
+    return len(words) in matched

@@ -26,9 +26,6 @@ from warren.components.settings.rabbitmq.exchange_types import (
 from warren.components.settings.rabbitmq.patterns import matches_pattern, validate_match_time
 from warren.components.settings.rabbitmq.policy_selection import (
     list_winning_policies,
-    merge_arguments,
-    merge_operator_policy,
-    select_definition,
 )
 from warren.components.settings.validation.model import (
     Finding,
@@ -90,9 +87,12 @@ class Binding(Model):
     exchange: ExchangeName = Field(description="Source exchange.")
     queue: ObjectName | None = Field(default=None, description="Destination queue.")
     to_exchange: ExchangeName | None = Field(default=None, description="Destination exchange.")
-    routing_key: RoutingKey = Field(default="#", description="Binding key.")
+    routing_key: RoutingKey = Field(
+        default="#", description="Binding key. A binding of a direct exchange has to give it."
+    )
     arguments: dict[str, Scalar] = Field(
-        default_factory=dict, description="Arguments, such as headers to match."
+        default_factory=dict,
+        description="Arguments, such as headers to match. Headers that begin with `x-` count too.",
     )
     regions: list[Label] | None = Field(
         default=None, description="Regions that have it; all by default."
@@ -126,11 +126,11 @@ class Vhost(Model):
     default_queue_type: Literal["quorum", "classic", "stream"] = Field(
         default="quorum", description="Type of queues that clients declare without a type."
     )
-    convert_classic_queues: bool = Field(
-        default=False,
-        description="New durable queues that applications declare as classic become quorum queues, and are "
-        "replicated. Existing queues keep their type. Needs `dr.replicate: queues`. "
-        "See docs/converted-queues.md.",
+    convert_classic_queues: bool | None = Field(
+        default=None,
+        description="Whether new durable queues that applications declare as classic become quorum queues, "
+        "and are replicated. On by default where a standby gets a replica. Existing queues keep their "
+        "type. See docs/converted-queues.md.",
     )
     exchanges: dict[ObjectName, Exchange] = Field(default_factory=dict, description="By name.")
     queues: dict[ObjectName, Queue] = Field(default_factory=dict, description="By name.")
@@ -150,6 +150,11 @@ class Vhost(Model):
     limits: VhostLimits | None = Field(
         default=None, description="Limits of this vhost; topology.limits.vhosts by default."
     )
+
+    @property
+    def converts_classic_queues(self) -> bool:
+        """Whether brokers that replicate queues convert its classic ones."""
+        return self.convert_classic_queues is not False
 
     def find_errors(self) -> Iterator[Finding]:
         """Reports reserved names, references to nothing, bindings that an exchange refuses, and policies that
@@ -210,21 +215,6 @@ def exchange_type(vhost: Vhost, exchange: str) -> str | None:
     """Returns the type of an exchange; None if it is not declared."""
     declared = vhost.exchanges.get(exchange)
     return declared.type if declared else BUILT_IN_EXCHANGE_TYPES.get(exchange)
-
-
-def effective_policy(vhost: Vhost, queue: str) -> Mapping[str, Scalar]:
-    """Returns the keys of the declared policy that applies to a declared queue; none without one."""
-    return select_definition(vhost.policies, vhost.queues[queue].type, queue)
-
-
-def compute_queue_settings(vhost: Vhost, name: str) -> Mapping[str, Scalar]:
-    """Returns the values in effect on a declared queue, by the keys of policies."""
-    queue = vhost.queues[name]
-    definition = merge_operator_policy(
-        {**effective_policy(vhost, name), **queue.policy_keys},
-        select_definition(vhost.operator_policies, queue.type, name),
-    )
-    return merge_arguments(queue.type, definition, queue.arguments)
 
 
 def find_reserved_names(vhost: Vhost) -> Iterator[Finding]:
@@ -319,7 +309,7 @@ def _validate_policy_patterns(vhost: Vhost) -> Iterator[Finding]:
         if len(winners) < 2:
             continue
         top = vhost.policies[winners[0]].priority
-        # Releases accept a tie below a policy for another queue type, so `rules/ignored/` warns of that one.
+        # A deployed stack may have a tie below a policy for another queue type: `rules/ignored/` finds it.
         if not any(
             policy.priority > top
             and policy.apply_to != "exchanges"

@@ -15,11 +15,10 @@ class Ignored:
         loc: the key's path within its vhost.
         text: what RabbitMQ does, and the remedy.
         cause: names the rule. Of findings with the same path and cause, one is shown.
-        is_violation: whether the policy pack reports it too. It does not if the declaration may serve
-            applications, which declare the same arguments and further queues, or if it does no harm.
+        is_unsafe: whether that would lose or misroute messages, so that the declaration is refused.
     """
 
     loc: Loc
     text: str
     cause: str
-    is_violation: bool = True
+    is_unsafe: bool = False

@@ -2,29 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 
+from warren.components.settings.models.topology.deployed_policies import (
+    compute_queue_settings,
+    list_safe_policies,
+)
 from warren.components.settings.models.topology.exchanges import exchanges_in_use
 from warren.components.settings.models.topology.routing import find_alternate_exchange
-from warren.components.settings.models.topology.vhost import Vhost, compute_queue_settings
-from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES_BY_APPLY_TO
+from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.policy_selection import (
     EXCHANGE,
     UNUSED_KEYS,
     Keys,
     Policies,
-    PolicyLike,
     is_read_by,
     list_applicable_policies,
-    list_matching_policies,
     list_unsupported_keys,
-    list_winning_policies,
-    select_policy,
 )
+from warren.components.settings.rabbitmq.safe_policies import SafePolicy
 from warren.components.settings.rules.ignored.finding import Ignored
-
-_ONE_FOR_EACH_TYPE = "write a policy for each queue type, with apply_to and only that type's keys"
 
 
 def find_ignored_policies(vhost: Vhost) -> Iterator[Ignored]:
@@ -35,13 +33,17 @@ def find_ignored_policies(vhost: Vhost) -> Iterator[Ignored]:
         "policies": vhost.policies,
         "operator_policies": vhost.operator_policies,
     }
-    for section, policies in sections.items():
-        for name, policy in policies.items():
-            yield from _find_useless_keys(section, name, policy)
-        for kind, name in objects if policies else ():
-            in_effect = _list_keys_in_effect(vhost, kind, name)
-            yield from _find_skipped(section, policies, kind, name, in_effect)
-            yield from _find_rivals(section, policies, kind, name, in_effect)
+    for (section, declared), safe in zip(sections.items(), list_safe_policies(vhost), strict=True):
+        for name, policy in declared.items():
+            for key in sorted(policy.definition.keys() & UNUSED_KEYS):
+                text = "has no effect in RabbitMQ 4; remove it"
+                yield Ignored((section, name, "definition", key), text, "unused")
+        for kind, name in objects if declared else ():
+            ranked = [safe[key] for key in list_applicable_policies(safe, kind, name)]
+            if len(rivals := [policy for policy in ranked if policy.origin]) > 1:
+                in_effect = _list_keys_in_effect(vhost, kind, name)
+                yield from _find_skipped(section, declared, rivals, (kind, name), in_effect)
+                yield from _find_rivals(section, rivals, (kind, name), in_effect)
 
 
 def _list_keys_in_effect(vhost: Vhost, kind: str, name: str) -> Collection[str]:
@@ -51,74 +53,59 @@ def _list_keys_in_effect(vhost: Vhost, kind: str, name: str) -> Collection[str]:
     return ["alternate-exchange"] if find_alternate_exchange(vhost, name) else []
 
 
-def _find_useless_keys(section: str, name: str, policy: PolicyLike) -> Iterator[Ignored]:
-    """Yields what has no effect on any queue, whoever declares it."""
-    loc, kinds = (section, name, "definition"), QUEUE_TYPES_BY_APPLY_TO[policy.apply_to]
-    if kinds and all(list_unsupported_keys(policy.definition, kind) for kind in kinds):
-        yield Ignored(
-            loc,
-            "no queue type supports all of these keys, so RabbitMQ applies the policy to no queue; "
-            f"{_ONE_FOR_EACH_TYPE}",
-            "never applied",
-        )
-    if kinds == ("quorum",) and policy.definition.get("overflow") == "reject-publish-dlx":
-        yield Ignored(
-            (*loc, "overflow"),
-            "quorum queues do not support reject-publish-dlx, and drop their oldest messages at a length "
-            "limit instead; write reject-publish",
-            "overflow",
-        )
-    for key in sorted(policy.definition.keys() & UNUSED_KEYS):
-        text = "has no effect in RabbitMQ 4; remove it"
-        yield Ignored((*loc, key), text, "unused", is_violation=False)
-
-
 def _find_skipped(
-    section: str, policies: Policies, kind: str, name: str, in_effect: Collection[str]
+    section: str,
+    declared: Policies,
+    ranked: Sequence[SafePolicy],
+    subject: tuple[str, str],
+    in_effect: Collection[str],
 ) -> Iterator[Ignored]:
-    """Yields the skipped policies that have a key which a queue supports, and gets from nowhere else."""
-    selected = select_policy(policies, kind, name)
-    for key in list_matching_policies(policies, kind, name):
-        policy = policies[key]
-        if selected and policy.priority < policies[selected].priority:
-            return
-        unsupported = list_unsupported_keys(policy.definition, kind)
+    """Yields the policies that have a key for a queue, and leave it to a lower policy for another key's sake.
+
+    Args:
+        ranked: the deployed policies that fit the object, the highest priority first.
+        subject: the object's kind and name.
+    """
+    first = str(ranked[0].origin)
+    for policy in ranked[1:]:
+        own = declared[str(policy.origin)]
         lost = [
-            item for item in _select_read_keys(policy.definition, kind) if item not in in_effect
+            key for key in _select_read_keys(policy.declared, subject[0]) if key not in in_effect
         ]
-        if unsupported and lost:
+        if lost and own.priority > declared[first].priority:
+            unsupported = list_unsupported_keys(own.definition, subject[0])
             yield Ignored(
-                (section, key, "definition"),
-                f"RabbitMQ skips the whole policy for {_describe_object(kind, name)}, which does not "
-                f"support {unsupported[0]}, so it gets no {lost[0]} either; {_ONE_FOR_EACH_TYPE}",
-                "never applied",
+                (section, str(policy.origin), "definition"),
+                f"{_describe_object(*subject)} does not support {unsupported[0]}, so it gets '{first}' in "
+                f"place of this policy, and no {lost[0]}; write the apply_to that this policy is for, and "
+                f"add {lost[0]} to '{first}' if it needs that",
+                "skipped",
+                is_unsafe=True,
             )
 
 
 def _find_rivals(
-    section: str, policies: Policies, kind: str, name: str, in_effect: Collection[str]
+    section: str, ranked: Sequence[SafePolicy], subject: tuple[str, str], in_effect: Collection[str]
 ) -> Iterator[Ignored]:
     """Yields a tie, or a policy without a key for an object that keeps another one from it."""
-    winners = sorted(list_winning_policies(policies, kind, name))
-    offers = {
-        key: _select_read_keys(policies[key].definition, kind)
-        for key in list_applicable_policies(policies, kind, name)
-    }
+    offers = {str(one.origin): _select_read_keys(one.declared, subject[0]) for one in ranked}
+    winners = sorted(str(one.origin) for one in ranked if one.priority == ranked[0].priority)
     if any(offers[key] != offers[winners[0]] for key in winners):
         yield Ignored(
             (section, winners[0], "priority"),
-            f"{', '.join(winners)} all match {_describe_object(kind, name)} at priority "
-            f"{policies[winners[0]].priority}, and only one of them applies; merge them, or write "
-            "different priorities",
+            f"{', '.join(winners)} all match {_describe_object(*subject)} at the same priority, and only "
+            "one of them applies; merge them, or write different priorities",
             "tie",
+            is_unsafe=True,
         )
-    elif winners and not offers[winners[0]]:
+    elif not offers[winners[0]]:
         for hidden in [key for key, keys in offers.items() if keys.keys() - in_effect][:1]:
             yield Ignored(
                 (section, winners[0], "apply_to"),
-                f"has no key for {_describe_object(kind, name)}, and keeps '{hidden}' from it, since only "
+                f"has no key for {_describe_object(*subject)}, and keeps '{hidden}' from it, since only "
                 "one policy applies; write the apply_to that its keys are for",
                 "hiding",
+                is_unsafe=True,
             )
 
 

@@ -12,12 +12,15 @@ from typing import Literal
 
 from warren.components.settings.models.broker.autoscaling import RECONCILIATION
 from warren.components.settings.models.broker.broker import Broker
-from warren.components.settings.models.topology.vhost import Vhost, compute_queue_settings
+from warren.components.settings.models.topology.deployed_policies import (
+    compute_queue_settings,
+    select_safe_policies,
+)
+from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.policy_selection import (
     UNUSED_KEYS,
     Keys,
     convert_arguments,
-    select_policy,
 )
 from warren.components.settings.rules.ignored.finding import Ignored
 from warren.components.settings.validation.model import Loc
@@ -72,6 +75,10 @@ class _Queue:
         """Returns where the value in effect is declared."""
         return next(one for one in self.sources if one.keys.get(key) == self.in_effect[key])
 
+    def is_declared(self, key: str) -> bool:
+        """Returns whether a key is in effect, and not by one of warren's defaults."""
+        return self.has_key(key) and any(key in source.keys for source in self.sources)
+
     def has_key(self, key: str) -> bool:
         return self.in_effect.get(key) not in (None, _DEFAULTS.get(key))
 
@@ -87,10 +94,10 @@ def find_ignored_queue_keys(vhost: Vhost, broker: Broker | None) -> Iterator[Ign
         for key in sorted(convert_arguments(arguments).keys() & UNUSED_KEYS):
             text = "has no effect in RabbitMQ 4; leave it out of new queues"
             loc = ("queues", queue.name, "arguments", f"x-{key}")
-            yield Ignored(loc, text, "unused", is_violation=False)
+            yield Ignored(loc, text, "unused")
         if broker is not None:
             for loc, text in _find_beyond_broker(queue, arguments, broker):
-                yield Ignored(loc, text, "broker", is_violation=False)
+                yield Ignored(loc, text, "broker")
 
 
 def _gather_sources(vhost: Vhost, name: str) -> _Queue:
@@ -99,14 +106,11 @@ def _gather_sources(vhost: Vhost, name: str) -> _Queue:
         _Source("setting", name, queue.policy_keys),
         _Source("argument", name, convert_arguments(queue.arguments)),
     ]
-    if policy := select_policy(vhost.policies, queue.type, name):
-        # The queue's own policy repeats this one, but for the queue's settings.
-        definition = vhost.policies[policy].definition
-        keys = {key: value for key, value in definition.items() if key not in queue.policy_keys}
-        sources.append(_Source("policy", policy, keys))
-    if policy := select_policy(vhost.operator_policies, queue.type, name):
-        keys = vhost.operator_policies[policy].definition
-        sources.append(_Source("operator policy", policy, keys))
+    policy, operator = select_safe_policies(vhost, queue.type, name)
+    # The queue's own policy repeats the policy, but for the queue's settings.
+    keys = {key: value for key, value in policy.declared.items() if key not in queue.policy_keys}
+    sources.append(_Source("policy", str(policy.origin), keys))
+    sources.append(_Source("operator policy", str(operator.origin), operator.declared))
     return _Queue(name, queue.type, sources, compute_queue_settings(vhost, name))
 
 
@@ -126,34 +130,30 @@ def _find_overridden(queue: _Queue) -> Iterator[Ignored]:
                 f"'{queue.name}' gets {key} {queue.in_effect[key]} from {rival}, and not {value}; write "
                 "the same value in both places, or a pattern that leaves the queue out",
                 "overridden",
-                is_violation=source.kind == "setting",
+                is_unsafe=(key, queue.in_effect[key]) == ("overflow", "drop-head")
+                and not source.is_shared,
             )
 
 
 def _find_downgraded(queue: _Queue) -> Iterator[Ignored]:
-    overflow = queue.in_effect.get("overflow")
-    is_limited = queue.has_key("max-length") or queue.has_key("max-length-bytes")
-    if is_limited and (queue.type, overflow) == ("quorum", "reject-publish-dlx"):
-        yield Ignored(
-            queue.find_origin("overflow").locate("overflow"),
-            f"the quorum queue '{queue.name}' does not support reject-publish-dlx, and drops its oldest "
-            "messages instead; write reject-publish, or apply_to: classic_queues",
-            "overflow",
-        )
     strategy = "dead-letter-strategy"
-    if queue.has_key(strategy) and queue.has_key(_NEEDS[strategy]) and overflow != "reject-publish":
+    has_exchange = queue.has_key(_NEEDS[strategy])
+    if queue.is_declared(strategy) and has_exchange and queue.in_effect["overflow"] == "drop-head":
+        origin = queue.find_origin(strategy)
         yield Ignored(
-            queue.find_origin(strategy).locate(strategy),
-            f"RabbitMQ falls back to at-most-once for '{queue.name}', which may lose dead letters, unless "
-            "the queue's overflow is reject-publish; write that overflow, or remove this key",
+            origin.locate(strategy),
+            f"RabbitMQ falls back to at-most-once for '{queue.name}', which may lose dead letters, since "
+            "its overflow is drop-head; write overflow: reject-publish, or remove this key",
             "at-most-once",
+            # One queue may opt out of a policy for many.
+            is_unsafe=not origin.is_shared or queue.find_origin("overflow").is_shared,
         )
 
 
 def _find_incomplete(queues: Sequence[_Queue]) -> Iterator[Ignored]:
     """A policy's key may be a default for those of its queues that have the other key."""
     for key, needed in _NEEDS.items():
-        having = [(queue, queue.find_origin(key)) for queue in queues if queue.has_key(key)]
+        having = [(queue, queue.find_origin(key)) for queue in queues if queue.is_declared(key)]
         used = {origin.locate(key) for queue, origin in having if queue.has_key(needed)}
         for queue, origin in having:
             if origin.locate(key) not in used:
@@ -161,7 +161,7 @@ def _find_incomplete(queues: Sequence[_Queue]) -> Iterator[Ignored]:
                     origin.locate(key),
                     f"has no effect on '{queue.name}', which has no {needed}; add that, or remove this key",
                     "incomplete",
-                    is_violation=not origin.is_shared,
+                    is_unsafe=needed == "dead-letter-exchange" and not origin.is_shared,
                 )
 
 

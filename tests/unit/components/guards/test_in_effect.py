@@ -1,13 +1,15 @@
-"""What RabbitMQ would ignore gets a warning, and a limit is announced before it takes effect."""
+"""What RabbitMQ would ignore is refused or warned of, and a new limit drops no message unasked."""
+
+import re
 
 import pytest
 
 import warren.components as mq
+from tests.releases import COMMITS
 from tests.support.outside_links import deploy_by_release
 from tests.support.vhost_programs import (
     FORMS,
     LIMITED,
-    SECRETS,
     add_catch_all,
     define_policy,
     define_ring,
@@ -17,41 +19,105 @@ from tests.unit.components.guards.updates import deploy
 from warren import testing
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
-from warren.policies import RegisteredResource, find_violations
+from warren.components.state.claims import RefusedError
 from warren.values import reveal_secrets
 
 in_both_forms = pytest.mark.parametrize("form", FORMS)
 
-MERGING_RELEASE = "e981d171"
-"""The last that merged keys of other queue types into a queue's own policy."""
+RELEASE = COMMITS["0.11.0"]
+"""The last with RabbitMQ's own defaults."""
+
+_ACCEPT = {
+    "components": ("clusters=[east],", 'clusters=[east], accept_loss=["messages/shop"],'),
+    "stack file": ('"estate",', '"estate", accept_loss=["messages/shop"],'),
+}
+_APPLICATION = {"role": "application", "permissions": {"shop": {"configure": "^own[.]"}}}
 
 
 def list_limit_warnings(update):
     return [text for text in update.warnings if "takes effect" in text]
 
 
+def change_queues(**queues):
+    return LIMITED | {"queues": LIMITED["queues"] | queues}
+
+
 @in_both_forms
-def test_an_upgrade_announces_the_limit_that_a_skipped_policy_had(form):
-    program = write_program(form, add_catch_all({"max-age": "7D"}))
-    update = deploy_by_release(MERGING_RELEASE, program).prepare_next().run(program)
+def test_an_upgrade_is_refused_if_a_policy_that_was_skipped_would_drop_messages(form):
+    program = write_program(form, add_catch_all({"max-age": "7D", "message-ttl": 1000}))
+    with pytest.raises(RefusedError, match="message-ttl 1000 takes effect on queue 'parked'"):
+        deploy_by_release(RELEASE, program).prepare_next().run(program)
+
+
+@in_both_forms
+def test_the_new_defaults_need_no_acceptance(form):
+    program = write_program(form, add_catch_all({"max-length": 5}))
+    update = deploy_by_release(RELEASE, program).prepare_next().run(program)
+    assert list_limit_warnings(update) == []
+
+
+DROPPING = {
+    "a ttl": (change_queues(parked={"message_ttl": "1s"}), "message-ttl 1000 takes effect on"),
+    "drop-head": (
+        change_queues(parked={"max_length": 1, "overflow": "drop-head"}),
+        "max-length 1 takes effect on queue 'parked'",
+    ),
+    "a retention": (add_catch_all({"max-age": "7D"}), "max-age 7D takes effect on queue 'log'"),
+    "no dead letters": (change_queues(work={}), "dead lettering ends on queue 'work'"),
+}
+
+
+@in_both_forms
+def test_an_update_that_drops_waiting_messages_needs_accept_loss(form):
+    deployed = deploy(write_program(form, LIMITED))
+    for vhost, text in DROPPING.values():
+        program = write_program(form, vhost)
+        with pytest.raises(RefusedError, match=rf'(?s){text}.*accept_loss=\["messages/shop"\]'):
+            deployed.prepare_next().run(program)
+    accepted = deployed.prepare_next().run(program.replace(*_ACCEPT[form]))
+    assert text in str(accepted.warnings)
+    assert "does not need" not in str(accepted.warnings)
+    assert "does not need" in str(
+        accepted.prepare_next().run(program.replace(*_ACCEPT[form])).warnings
+    )
+
+
+@in_both_forms
+def test_a_limit_that_drops_nothing_needs_no_acceptance(form):
+    work = {"dead_letter_exchange": "dead", "max_length": 1, "message_ttl": "1s"}
+    changed = change_queues(work=work, new={"message_ttl": "1s"}, parked={"max_length": 1})
+    update = deploy(write_program(form, LIMITED), write_program(form, changed))
     (warning,) = list_limit_warnings(update)
-    assert "max-length 30 takes effect on queue 'work' in vhost 'shop'" in warning
-    assert "dead-lettered at once" in warning
-    policies = {one["name"]: one for one in update.read_document(SECRETS[form])["policies"]}
-    own = policies["warren.queue.work"]["definition"]
-    assert own == {"dead-letter-exchange": "dead", "max-length": 30}
-    assert list_limit_warnings(update.prepare_next().run(program)) == []
+    assert "on queue 'work'" in warning and "dead-lettered" in warning
 
 
-@in_both_forms
-def test_only_a_stricter_limit_of_an_existing_queue_is_announced(form):
-    first = write_program(form, LIMITED)
-    queues = {"work": {"max_length": 40}, "new": {"max_length": 1}}
-    limits = {"old": define_policy({"message-ttl": 1000}, "^parked$")}
-    changed = LIMITED | {"queues": LIMITED["queues"] | queues, "operator_policies": limits}
-    (warning,) = list_limit_warnings(deploy(first, write_program(form, changed)))
-    assert "message-ttl 1000 takes effect on queue 'parked'" in warning
-    assert list_limit_warnings(deploy(first)) == []
+def test_a_policy_that_may_drop_from_applications_queues_needs_accept_loss():
+    expiring = {"policies": {"ttl": define_policy({"message-ttl": 1000}, "^own[.]")}}
+    deploy(write_program("components", {}), write_program("components", expiring))
+    first = {"users": {"app": _APPLICATION}}
+    with pytest.raises(RefusedError, match="the queues that applications have declared, by 'ttl'"):
+        deploy(write_program("components", first), write_program("components", first | expiring))
+
+
+_PAIR = """
+ca, dr = mq.CertificateAuthority("ca"), mq.Failover({roles})
+east, west = (cluster(name, on(name), authority=ca, failover=dr) for name in ("east", "west"))
+mq.VirtualHost("shop", clusters=[east, west], **{vhost!r})
+"""
+
+
+def test_no_new_rule_or_default_stops_or_changes_a_failover():
+    vhost = MISROUTED | {"policies": {"all": define_policy({"max-age": "7D", "message-ttl": 1000})}}
+    before = _PAIR.format(roles='primary="east", standby=["west"], epoch=1', vhost=vhost)
+    after = _PAIR.format(
+        roles='primary="west", standby=["east"], epoch=2, lost=["east"]', vhost=vhost
+    )
+    deployed = deploy(before.replace(repr(vhost), "{}"))
+    with pytest.raises(mq.ArgumentError, match="routing_key"):
+        deployed.prepare_next().run(before)
+    failover = deployed.prepare_next().run(after)
+    assert "The next update will be refused" in str(failover.warnings)
+    assert failover.read_document("shop-west")["bindings"] == []
 
 
 def test_a_catch_all_policy_for_each_queue_type_is_accepted():
@@ -67,31 +133,24 @@ def test_a_catch_all_policy_for_each_queue_type_is_accepted():
     assert declared["warren.queue.log"] == {"max-age": "7D", "max-length-bytes": 10**6}
 
 
-AT_LEAST_ONCE = LIMITED | {
-    "policies": {
-        "safe": define_policy({"dead-letter-strategy": "at-least-once"}, apply_to="quorum_queues")
-    }
-}
+MISROUTED = LIMITED | {"bindings": [{"exchange": "dead", "queue": "parked", "routing_key": "eu"}]}
 
 
 @in_both_forms
-def test_what_rabbitmq_would_ignore_is_deployed_with_a_warning_that_names_its_key(form):
-    update = deploy(write_program(form, LIMITED), write_program(form, AT_LEAST_ONCE))
+def test_what_would_misroute_is_refused_by_its_key(form):
+    start = "" if form == "components" else "topology.vhosts.shop."
+    with pytest.raises(
+        mq.ArgumentError, match=re.escape(f"  {start}bindings[0].routing_key: the fan")
+    ):
+        deploy(write_program(form, MISROUTED))
+
+
+@in_both_forms
+def test_a_key_without_an_effect_is_deployed_with_a_warning_that_names_it(form):
+    lazy = LIMITED | {"policies": {"lazy": define_policy({"queue-mode": "lazy"})}}
     start = "VirtualHost('shop'): " if form == "components" else "topology.vhosts.shop."
-    assert f"{start}policies.safe.definition.dead-letter-strategy: " in str(update.warnings)
-
-
-@in_both_forms
-def test_the_policy_pack_advises_of_what_rabbitmq_would_ignore(form):
-    update = deploy(write_program(form, LIMITED), write_program(form, AT_LEAST_ONCE))
-    resources = [
-        RegisteredResource(one.urn, one.type, one.name, inputs=reveal_secrets(one.inputs))
-        for one in update.registered.values()
-    ]
-    found = find_violations(resources, production=False)
-    (violation,) = (item for item in found if item.rule == "declarations-in-effect")
-    assert violation.level == "advisory"
-    assert "falls back to at-most-once for 'work'" in violation.message
+    warnings = deploy(write_program(form, lazy)).warnings
+    assert f"{start}policies.lazy.definition.queue-mode: " in str(warnings)
 
 
 _SAFE = {
@@ -199,7 +258,7 @@ def test_a_stack_file_warns_of_a_standby_that_takes_less():
 @in_both_forms
 def test_an_upgrade_runs_the_job_that_mends_a_ring(form):
     program = write_program(form, define_ring(a=8, b=8))
-    deployed = deploy_by_release(MERGING_RELEASE, program)
+    deployed = deploy_by_release("e981d171", program)
     update = deployed.prepare_next().run(program)
     name = "shop-east" if form == "components" else "east-topology"
     (job,) = (urn for urn in deployed.outputs if urn.endswith(f":Job::{name}"))

@@ -75,9 +75,9 @@ def test_rights_of_two_kinds_merge_into_one_permission() -> None:
 
 
 def test_new_kind_extends_the_queues_single_policy() -> None:
-    for document, limit in zip(documents(), (None, 7), strict=True):
+    for document, limit in zip(documents(), (-1, 7), strict=True):
         matching = [x for x in document["policies"] if re.search(x["pattern"], "orders.work")]
-        (own,) = (item["definition"] for item in matching)
+        (own,) = (item["definition"] for item in matching if item["priority"] >= 0)
         assert (own["max-length"], own.get("delivery-limit")) == (1_000_000, limit)
 
 

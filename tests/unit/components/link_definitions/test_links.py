@@ -125,9 +125,11 @@ def test_a_federated_queue_keeps_its_one_policy_which_names_its_upstreams() -> N
     links = [LINKS["queue federation"], link("north", "west", "queues", queues="^(work|bills)$")]
     found = build_link_definitions("west", links, ESTATE)
     policies = build_definitions(ESTATE.topology, {}, {}, found)["policies"]
-    (work,) = (item for item in policies if re.search(item["pattern"], "work"))
+    (work,) = (
+        item for item in policies if re.search(item["pattern"], "work") and item["priority"] >= 0
+    )
     both = "east.queues+north.queues"
-    assert work["definition"] == {"max-length": 5, "federation-upstream-set": both}
+    assert work["definition"].items() >= {"max-length": 5, "federation-upstream-set": both}.items()
     sets = dict(list_definitions(found))
     names = [{"upstream": "east.queues"}, {"upstream": "north.queues"}]
     assert sets[f"federation-upstream-set {both}"] == names

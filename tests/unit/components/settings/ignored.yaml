@@ -1,14 +1,58 @@
-# Vhosts, each with the keys that `rules/ignored/` finds, and a part of each text. The policy pack reports
-# `violations`, and not those that are only `warned` of.
+# Vhosts, each with the keys that are `refused` or `warned` of, and a part of each text. `in_effect` has the
+# values that queues then get, and `alternates` the exchanges' alternate exchanges.
 
 - name: a policy for all queues with only keys of streams
   queues: { work: { max_length: 10 }, log: { type: stream } }
   policies: { old: { pattern: .*, definition: { max-age: 7D } } }
 
-- name: a key of streams voids a limit for a quorum queue
-  queues: { work: {} }
+- name: a key of streams voids no limit for a quorum queue
+  queues: { work: {}, log: { type: stream } }
   policies: { old: { pattern: .*, definition: { max-age: 7D, max-length-bytes: 9 } } }
-  violations: { policies.old.definition: so it gets no max-length-bytes }
+  in_effect:
+    work: { max-length-bytes: 9, overflow: reject-publish, delivery-limit: -1 }
+    log: { max-length-bytes: 9, max-age: 7D }
+
+- name: a limit that refuses new messages gives no stream a retention
+  queues: { log: { type: stream } }
+  policies: { all: { pattern: .*, definition: { max-length-bytes: 9, overflow: reject-publish } } }
+  in_effect: { log: {} }
+
+- name: a lower policy takes the place of one with dead letters
+  queues: { replies: { type: classic } }
+  policies:
+    quorum: { pattern: .*, priority: 1, definition: { delivery-limit: 5, dead-letter-exchange: "" } }
+    rest: { pattern: .*, definition: { max-length: 1000 } }
+  refused: { policies.quorum.definition: and no dead-letter-exchange }
+
+- name: the defaults of each kind of queue
+  queues:
+    plain: {}
+    limited: { max_length: 9 }
+    latest: { max_length: 9, overflow: drop-head, dead_letter_exchange: "" }
+    dead: { dead_letter_exchange: "" }
+    lossy: { dead_letter_exchange: "", dead_letter_strategy: at-most-once }
+    classic: { type: classic, max_length_bytes: 9, dead_letter_exchange: "" }
+    converted: { converted: true, dead_letter_exchange: "" }
+    by arguments:
+      arguments: { x-dead-letter-exchange: "", x-overflow: reject-publish, x-dead-letter-strategy: at-least-once }
+    counted: { arguments: { x-delivery-limit: 50 } }
+  in_effect:
+    plain: { delivery-limit: -1 }
+    limited: { max-length: 9, overflow: reject-publish, delivery-limit: -1 }
+    latest: { max-length: 9, overflow: drop-head, dead-letter-exchange: "" }
+    dead: &safe { dead-letter-exchange: "", overflow: reject-publish, dead-letter-strategy: at-least-once }
+    lossy: { dead-letter-exchange: "", dead-letter-strategy: at-most-once }
+    classic: { max-length-bytes: 9, overflow: reject-publish, dead-letter-exchange: "" }
+    converted: { <<: *safe, delivery-limit: -1 }
+    by arguments: { <<: *safe, delivery-limit: 20 }
+    counted: { delivery-limit: 50 }
+
+- name: a policy has the name of another one's part
+  queues: { a: {}, b: {} }
+  policies:
+    p: { pattern: a, definition: { message-ttl: 1 } }
+    p [quorum]: { pattern: b, apply_to: quorum_queues, definition: { message-ttl: 2 } }
+  in_effect: { a: { message-ttl: 1, delivery-limit: -1 }, b: { message-ttl: 2, delivery-limit: -1 } }
 
 - name: a skipped policy below the one that applies
   queues: { work: {} }
@@ -31,28 +75,29 @@
   policies: { all: { pattern: .*, definition: { delivery-limit: 5, max-length: 9 } } }
   operator_policies: { cap: { pattern: cache, definition: { max-length: 9 } } }
 
-- name: a policy that no queue type takes
+- name: a policy that no queue type takes whole
+  queues: { work: { type: classic }, log: { type: stream } }
   policies: { both: { pattern: .*, definition: { max-age: 7D, message-ttl: 9 } } }
-  violations: { policies.both.definition: to no queue }
+  in_effect: { work: { message-ttl: 9 }, log: { max-age: 7D } }
 
-- name: an operator policy is skipped too
+- name: an operator policy is not skipped either
   queues: { cache: { type: classic } }
   operator_policies: { cap: { pattern: cache, definition: { delivery-limit: 3, max-length: 9 } } }
-  violations: { operator_policies.cap.definition: does not support delivery-limit }
+  in_effect: { cache: { max-length: 9, overflow: reject-publish } }
 
 - name: operator policies tie
   queues: { work: {} }
   operator_policies:
     a: { pattern: work, definition: { max-length: 1 } }
     b: { pattern: w, definition: { max-length: 2 } }
-  violations: { operator_policies.a.priority: only one of them applies }
+  refused: { operator_policies.a.priority: only one of them applies }
 
 - name: policies tie for an exchange
   exchanges: { in: {}, one: {}, two: {} }
   policies:
     a: { pattern: ^in, apply_to: exchanges, definition: { alternate-exchange: one } }
     b: { pattern: ^i, apply_to: all, definition: { alternate-exchange: two } }
-  violations: { policies.a.priority: the exchange 'in' }
+  refused: { policies.a.priority: the exchange 'in' }
 
 - name: policies tie below a skipped one
   queues: { work: {} }
@@ -60,7 +105,7 @@
     a: { pattern: work, definition: { max-length: 1 } }
     b: { pattern: w, definition: { max-length: 2 } }
     old: { pattern: .*, priority: 1, definition: { max-age: 7D } }
-  violations: { policies.a.priority: only one of them applies }
+  refused: { policies.a.priority: only one of them applies }
 
 - name: policies tie below one for another queue type
   queues: { work: {} }
@@ -68,7 +113,7 @@
     a: { pattern: work, definition: { max-length: 1 } }
     b: { pattern: w, definition: { max-length: 2 } }
     old: { pattern: .*, apply_to: streams, priority: 1, definition: { max-age: 7D } }
-  violations: { policies.a.priority: only one of them applies }
+  refused: { policies.a.priority: only one of them applies }
 
 - name: operator policies of different regions do not tie
   queues: { work: {} }
@@ -76,12 +121,19 @@
     a: { pattern: work, regions: [east], definition: { max-length: 1 } }
     b: { pattern: work, regions: [west], definition: { max-length: 2 } }
 
-- name: a policy for all hides an alternate exchange
+- name: a policy for all hides no alternate exchange
   exchanges: { in: {}, rest: {} }
   policies:
     limit: { pattern: .*, apply_to: all, priority: 1, definition: { max-length: 1 } }
     rest: { pattern: ^in$, apply_to: exchanges, definition: { alternate-exchange: rest } }
-  violations: { policies.limit.apply_to: keeps 'rest' from it }
+  alternates: { in: rest }
+
+- name: a policy for all hides a queue's dead-letter exchange
+  queues: { work: {} }
+  policies:
+    rest: { pattern: .*, apply_to: all, priority: 1, definition: { alternate-exchange: amq.fanout } }
+    dead: { pattern: .*, definition: { dead-letter-exchange: "" } }
+  refused: { policies.rest.apply_to: keeps 'dead' from it }
 
 - name: an exchange has its own alternate exchange in place of a hidden policy's
   exchanges: { in: { alternate_exchange: rest }, rest: {} }
@@ -93,24 +145,29 @@
   queues: { work: { max_length: 99 } }
   policies: { all: { pattern: .*, definition: { max-length: 9 } } }
   operator_policies: { cap: { pattern: work, definition: { max-length: 9 } } }
-  violations: { queues.work.max_length: from the operator policy 'cap' }
+  warned: { queues.work.max_length: from the operator policy 'cap' }
 
 - name: an operator policy overrides no delivery limit
   queues: { outbox: { delivery_limit: -1 } }
   operator_policies: { poison: { pattern: ^outbox$, definition: { delivery-limit: 3 } } }
-  violations: { queues.outbox.delivery_limit: gets delivery-limit 3 from the operator policy 'poison' }
+  warned: { queues.outbox.delivery_limit: gets delivery-limit 3 from the operator policy 'poison' }
 
 - name: a queue's own values win over a policy, below an operator policy
   queues: { work: { max_length: 50, arguments: { x-message-ttl: 5 } } }
   policies: { all: { pattern: .*, definition: { max-length: 9, message-ttl: 9 } } }
   operator_policies: { cap: { pattern: work, definition: { max-length: 99 } } }
 
-- name: a policy overrides a quorum queue's overflow, and not a classic queue's
+- name: a policy overrides no queue's own overflow
   queues:
     work: { arguments: { x-overflow: reject-publish } }
     cache: { type: classic, arguments: { x-overflow: reject-publish } }
   policies: { all: { pattern: .*, definition: { overflow: drop-head } } }
-  warned: { queues.work.arguments.x-overflow: gets overflow drop-head from the policy 'all' }
+  in_effect: { work: { overflow: reject-publish, delivery-limit: -1 }, cache: { overflow: reject-publish } }
+
+- name: an operator policy makes a queue drop that should refuse
+  queues: { work: { max_length: 9, overflow: reject-publish } }
+  operator_policies: { cap: { pattern: work, definition: { overflow: drop-head } } }
+  refused: { queues.work.overflow: gets overflow drop-head from the operator policy 'cap' }
 
 - name: a policy raises a stream's limit
   queues: { log: { type: stream, arguments: { x-max-length-bytes: 9 } } }
@@ -138,15 +195,41 @@
 - name: reject-publish-dlx reaches a quorum queue with a limit
   queues: { work: { max_length: 9 } }
   policies: { full: { pattern: .*, definition: { overflow: reject-publish-dlx } } }
-  violations: { policies.full.definition.overflow: drops its oldest }
+  in_effect: { work: { max-length: 9, overflow: reject-publish, delivery-limit: -1 } }
 
 - name: reject-publish-dlx is meant for quorum queues
+  queues: { work: {} }
   policies: { full: { pattern: .*, apply_to: quorum_queues, definition: { overflow: reject-publish-dlx } } }
-  violations: { policies.full.definition.overflow: drop their oldest }
+  in_effect: { work: { overflow: reject-publish, delivery-limit: -1 } }
 
 - name: at-least-once without reject-publish
   queues: { work: { dead_letter_exchange: "", arguments: { x-dead-letter-strategy: at-least-once } } }
-  violations: { queues.work.arguments.x-dead-letter-strategy: falls back to at-most-once }
+  in_effect: { work: *safe }
+
+- name: at-least-once with drop-head
+  queues: { work: { dead_letter_exchange: "", dead_letter_strategy: at-least-once, overflow: drop-head } }
+  refused: { queues.work.dead_letter_strategy: falls back to at-most-once }
+
+- name: at-least-once without a dead-letter exchange
+  queues: { work: { dead_letter_strategy: at-least-once } }
+  refused: { queues.work.dead_letter_strategy: has no dead-letter-exchange }
+
+- name: dead letters that no declared binding takes
+  exchanges: { dead: { type: direct }, theirs: { type: direct } }
+  queues:
+    retry: {}
+    typo: { dead_letter_exchange: dead, dead_letter_routing_key: retyr }
+    by name: { dead_letter_exchange: "", dead_letter_routing_key: retr }
+    waits: { dead_letter_exchange: dead, dead_letter_routing_key: bound.by.an.application }
+    drops: { type: classic, dead_letter_exchange: dead, dead_letter_routing_key: nowhere }
+    right: { dead_letter_exchange: dead, dead_letter_routing_key: retry }
+    unknown: { dead_letter_exchange: theirs, dead_letter_routing_key: retyr }
+  bindings: [{ exchange: dead, queue: retry, routing_key: retry }]
+  refused:
+    queues.typo.dead_letter_routing_key: did you mean 'retry'?
+    queues.by name.dead_letter_routing_key: did you mean 'retry'?
+    queues.drops.dead_letter_routing_key: no declared binding of 'dead' takes the key 'nowhere'
+  warned: { queues.waits.dead_letter_routing_key: no declared binding of 'dead' }
 
 - name: at-least-once as a default for the queues with dead letters
   queues: { work: { dead_letter_exchange: "" }, parked: {} }
@@ -155,8 +238,9 @@
 - name: keys that lack another one
   queues: { work: { arguments: { x-delayed-retry-type: all } } }
   policies: { dead: { pattern: .*, definition: { dead-letter-routing-key: parked } } }
-  violations: { queues.work.arguments.x-delayed-retry-type: has no delayed-retry-min }
-  warned: { policies.dead.definition.dead-letter-routing-key: has no dead-letter-exchange }
+  warned:
+    queues.work.arguments.x-delayed-retry-type: has no delayed-retry-min
+    policies.dead.definition.dead-letter-routing-key: has no dead-letter-exchange
 
 - name: keys of RabbitMQ 3
   queues: { work: { arguments: { x-max-in-memory-length: 5 } } }
@@ -179,23 +263,30 @@
   exchanges: { ring: { type: x-consistent-hash } }
   queues: { a: {} }
   bindings: [{ exchange: ring, queue: a, routing_key: "1" }, { exchange: ring, queue: a, routing_key: "2" }]
-  violations: { "bindings[1]": with the weight 1 too }
+  refused: { "bindings[1]": with the weight 1 too }
 
 - name: an argument of another exchange type
-  exchanges: { in: { arguments: { hash-header: id } } }
-  violations: { exchanges.in.arguments.hash-header: x-consistent-hash }
+  exchanges: { in: { arguments: { hash-header: id } }, ring: { arguments: { hash-header: id } } }
+  queues: { a: {} }
+  bindings: [{ exchange: ring, queue: a, routing_key: "1" }]
+  warned: { exchanges.in.arguments.hash-header: x-consistent-hash }
+  refused: { exchanges.ring.arguments.hash-header: x-consistent-hash }
 
-- name: headers that are not compared
+- name: bindings that match no message
   queues: { a: {} }
   bindings:
     - { exchange: amq.headers, queue: a, arguments: { x-tenant: one } }
     - { exchange: amq.headers, queue: a, arguments: { x-match: any } }
     - { exchange: amq.headers, queue: a, arguments: { x-match: all-with-x, x-tenant: one } }
-  violations: { "bindings[0].arguments.x-tenant": all-with-x, "bindings[1].arguments": matches no message }
+    - { exchange: amq.direct, queue: a }
+  refused: { "bindings[1].arguments": matches no message, "bindings[3].routing_key": "routing_key: a" }
 
 - name: filters that the exchange does not read
   queues: { a: {} }
   bindings:
     - { exchange: amq.fanout, queue: a, routing_key: eu }
     - { exchange: amq.topic, queue: a, arguments: { region: eu } }
-  warned: { "bindings[0].routing_key": selects no messages, "bindings[1].arguments": select no messages }
+    - { exchange: amq.fanout, queue: a, routing_key: a }
+    - { exchange: amq.direct, queue: a, routing_key: "0", arguments: { x-stream-partition-order: 0 } }
+  refused: { "bindings[0].routing_key": filters no messages, "bindings[1].arguments": filters no messages }
+  warned: { "bindings[2].routing_key": filters no messages }

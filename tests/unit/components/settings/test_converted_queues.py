@@ -1,4 +1,4 @@
-"""`convert_classic_queues` of a vhost, `converted` of a queue, and the warning of a stack without them."""
+"""`convert_classic_queues` of a vhost, and `converted` of a queue."""
 
 import copy
 
@@ -10,7 +10,6 @@ from tests.support.pages import read_blocks
 from tests.unit.components.settings.replicated import build_replicating_stack
 from warren.components.settings import parse
 from warren.components.settings.models.links.replication import VHOST
-from warren.components.settings.rules.warnings import list_warnings
 from warren.components.topology import LinkDefinitions, build_definitions
 from warren.observe.status.drift import compare_object
 from warren.setup.importing.queues import RELAXED_REDECLARATION_KEY
@@ -46,19 +45,6 @@ def test_a_conversion_without_effect_is_refused(replicate, vhost, remedy):
 
 
 @pytest.mark.parametrize(
-    ("values", "warns"),
-    [
-        (make_values("exchanges"), True),
-        (make_values("exchanges", default_queue_type="quorum"), False),
-        (make_values("exchanges", configure="^$"), False),
-        (make_values(), False),
-    ],
-)
-def test_only_an_unchosen_quorum_default_without_the_plugin_is_warned_of(values, warns):
-    assert ("delayed jobs" in str(list_warnings(parse(values)))) == warns
-
-
-@pytest.mark.parametrize(
     ("declared", "live", "drifts"),
     [
         ({}, CONVERTED | {"x-delivery-limit": -1, "x-warren-max-priority": 5}, False),
@@ -86,4 +72,3 @@ def test_the_documented_way_back_gives_brokers_relaxed_checks_and_no_plugin():
         RELAXED_REDECLARATION_KEY: True
     }
     assert settings.accept_loss == [f"vhost/{VHOST}"]
-    assert "delayed jobs" not in str(list_warnings(settings))

@@ -1,46 +1,57 @@
-"""What RabbitMQ accepts and then ignores is found in the settings, and by the policy pack."""
+"""What RabbitMQ accepts and then ignores is repaired, refused or warned of."""
 
-import json
 from pathlib import Path
 
 import pytest
 import yaml
 
-from warren import policies
 from warren.components.settings.models.broker.broker import Broker
-from warren.components.settings.models.topology.topology import Topology, topology_in_region
+from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
+from warren.components.settings.models.topology.routing import find_alternate_exchange
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.rabbitmq.document_policies import index_policies
 from warren.components.settings.rules.ignored import find_ignored
+from warren.components.settings.rules.unsafe import find_unsafe_topology
 from warren.components.settings.validation.model import format_key_path
 from warren.components.topology import LinkDefinitions, build_definitions
 
 CASES = yaml.safe_load(Path(__file__).with_name("ignored.yaml").read_text("utf-8"))
-with_each_case = pytest.mark.parametrize("case", CASES, ids=lambda case: case["name"])
+_EXPECTATIONS = {"name", "refused", "warned", "in_effect", "alternates"}
+
+
+def select_cases(*keys):
+    cases = [case for case in CASES if not keys or case.keys() & keys]
+    return pytest.mark.parametrize("case", cases, ids=lambda case: case["name"])
 
 
 def parse_topology(case):
-    vhost = {key: case[key] for key in case.keys() - {"name", "violations", "warned"}}
+    vhost = {key: case[key] for key in case.keys() - _EXPECTATIONS}
     return Topology.model_validate({"vhosts": {"shop": vhost}, "users": {}})
 
 
-@with_each_case
-def test_exactly_the_ignored_keys_are_found(case):
-    findings = list(find_ignored(parse_topology(case).vhosts["shop"], "east", Broker()))
-    texts = {format_key_path(x.loc): x.text for x in findings}
-    expected = case.get("violations", {}) | case.get("warned", {})
-    assert texts.keys() == expected.keys()
-    assert all(part in texts[key] for key, part in expected.items()), texts
+@select_cases()
+def test_exactly_the_ignored_keys_are_refused_or_warned_of(case):
+    topology = parse_topology(case)
+    findings = find_ignored(topology.vhosts["shop"], "east", Broker())
+    found = {
+        "refused": {format_key_path(loc[3:]): text for loc, text in find_unsafe_topology(topology)},
+        "warned": {format_key_path(x.loc): x.text for x in findings if not x.is_unsafe},
+    }
+    for kind, texts in found.items():
+        assert texts.keys() == case.get(kind, {}).keys(), kind
+        assert all(part in texts[key] for key, part in case.get(kind, {}).items()), texts
 
 
-@with_each_case
-def test_the_policy_pack_advises_of_exactly_the_violations(case):
-    topology = topology_in_region(parse_topology(case), "east")
+@select_cases("in_effect", "alternates")
+def test_the_deployed_policies_put_what_was_meant_into_effect(case):
+    topology = parse_topology(case)
+    vhost = topology.vhosts["shop"]
     document = build_definitions(topology, {}, {}, LinkDefinitions())
-    kind = "kubernetes:core/v1:Secret"
-    inputs = {"stringData": {"definitions.json": json.dumps(document)}}
-    secret = policies.RegisteredResource(f"warren:topology:Topology${kind}", kind, "x", "", inputs)
-    found = policies.find_violations([secret], production=False)
-    found = [item for item in found if item.rule == "declarations-in-effect"]
-    assert {item.level for item in found} <= {"advisory"}
-    texts = dict(item.message.split(": ", 2)[1:] for item in found)
-    assert texts.keys() == case.get("violations", {}).keys()
-    assert all(part in texts[key] for key, part in case.get("violations", {}).items()), texts
+    policies = index_policies([document])["shop"]
+    queues = {queue["name"]: queue for queue in document["queues"]}
+    for name, expected in case.get("in_effect", {}).items():
+        assert policies.compute_settings(queues[name]) == expected, name
+        assert compute_queue_settings(vhost, name) | expected == expected, name
+    for name, expected in case.get("alternates", {}).items():
+        assert policies.compute_definition("exchange", name)["alternate-exchange"] == expected
+        assert find_alternate_exchange(vhost, name) == expected

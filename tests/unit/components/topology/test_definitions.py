@@ -68,6 +68,9 @@ def test_producer_and_consumer_have_one_right_on_declared_objects(role, right, m
     assert [name for name in (*matched, *others) if re.search(rights[right], name)] == matched
 
 
+SAFE_LIMIT = {"overflow": "reject-publish", "delivery-limit": -1}
+
+
 def test_queue_policy_merges_the_users_winning_policy() -> None:
     high = {"max-length": 9, "message-ttl": 1}
     policies = {
@@ -76,7 +79,7 @@ def test_queue_policy_merges_the_users_winning_policy() -> None:
     }
     found = document(queues={"orders": {"max_length": 5}}, policies=policies)
     own = next(item for item in found["policies"] if item["name"] == "warren.queue.orders")
-    assert own["definition"] == {"max-length": 5, "message-ttl": 1}
+    assert own["definition"] == {"max-length": 5, "message-ttl": 1, **SAFE_LIMIT}
     assert own["priority"] > 99
     assert found["queues"][0]["arguments"] == {"x-queue-type": "quorum"}
 
@@ -88,9 +91,12 @@ def test_a_policy_for_all_objects_reaches_queues_and_exchanges() -> None:
         "low": {"pattern": ".*", "definition": {"message-ttl": 2}},
     }
     topology = shop(queues={"orders": {"max_length": 5}}, policies=policies).topology
-    everywhere, _, own = build_definitions(topology, {}, {}, LinkDefinitions())["policies"]
-    assert everywhere["apply-to"] == "all"
-    assert own["definition"] == {**both, "max-length": 5}
+    found = {
+        x["name"]: x for x in build_definitions(topology, {}, {}, LinkDefinitions())["policies"]
+    }
+    assert found["all [exchange]"]["apply-to"] == "exchanges"
+    assert found["all [classic]"]["definition"] == both
+    assert found["warren.queue.orders"]["definition"] == {**both, "max-length": 5, **SAFE_LIMIT}
     assert find_alternate_exchange(topology.vhosts["shop"], "orders") == "audit"
 
 
@@ -236,3 +242,13 @@ def test_another_generation_has_another_user_and_another_file() -> None:
     assert build_link_definitions("east", [link()], other) == build_link_definitions(
         "east", [link()], ESTATE
     )
+
+
+def test_nservicebus_may_replace_the_default_policy():
+    def name_default_policy(*tags):
+        roles = {"app": User(role="producer", tags=list(tags))}
+        document = build_definitions(ESTATE.topology, roles, {"app": "x"}, LinkDefinitions())
+        return next(one["name"] for one in document["policies"] if one["priority"] < 0)
+
+    assert name_default_policy() == "warren-default"
+    assert re.fullmatch(r"nsb\..*\.delivery-limit", name_default_policy("policymaker"))

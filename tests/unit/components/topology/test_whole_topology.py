@@ -30,10 +30,15 @@ def test_each_region_gets_what_is_declared_for_it() -> None:
     assert more("exchanges") == {"reports"}
     # The second is of the link that ends here.
     assert more("queues") == {"reports.work", "warren.heartbeats"}
-    assert "small" in more("policies")
-    bound = {"pattern": "^reports", "apply-to": "queues", "priority": 0}
-    value = {**bound, "definition": {"max-length": 9}}
-    policy = {"vhost": "shop", "component": "operator_policy", "name": "bound", "value": value}
+    assert "small [quorum]" in more("policies")
+    bound = {"pattern": "^reports", "apply-to": "quorum_queues", "priority": 0}
+    value = {**bound, "definition": {"max-length": 9, "overflow": "reject-publish"}}
+    policy = {
+        "vhost": "shop",
+        "component": "operator_policy",
+        "name": "bound [quorum]",
+        "value": value,
+    }
     assert policy in west["parameters"]
     assert policy not in east["parameters"]
 

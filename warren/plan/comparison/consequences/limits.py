@@ -9,19 +9,26 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any, cast
 
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.links.registry import link_policy_keys
 from warren.components.settings.models.links.users import USER
 from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES
-from warren.components.settings.rabbitmq.document_policies import read_policy, read_queue_type
+from warren.components.settings.rabbitmq.document_policies import (
+    OWN_POLICY,
+    read_policy,
+    read_queue_type,
+)
 from warren.components.settings.rabbitmq.policy_selection import (
     list_unsupported_keys,
     select_policy,
 )
+from warren.components.settings.rabbitmq.safe_policies import name_origin
 from warren.components.shared.durations import describe_duration
 from warren.plan.comparison.consequences.model import Consequence
+from warren.plan.comparison.consequences.policy_heirs import find_counterpart, list_shared_policies
 
 DefinitionsEntry = Mapping[str, Any]
 LimitRule = Callable[[str, DefinitionsEntry, DefinitionsEntry], Iterator[Consequence]]
@@ -35,6 +42,10 @@ class DefinitionsPair:
     before: DefinitionsEntry
     after: DefinitionsEntry
 
+    @cached_property
+    def shared_policies(self) -> tuple[list[DefinitionsEntry], list[DefinitionsEntry]]:
+        return list_shared_policies(self.before), list_shared_policies(self.after)
+
 
 def describe_policy_change(
     name: str, old: DefinitionsEntry, new: DefinitionsEntry, sides: DefinitionsPair
@@ -43,6 +54,12 @@ def describe_policy_change(
         return  # reported with the removed link
     if not old and _is_for_new_queue(name, sides.before):
         return  # a limit of a new queue drops nothing
+    if not new:
+        new = find_counterpart(old, sides.after, sides.shared_policies[1])
+        if new and not old["name"].startswith(OWN_POLICY):
+            return  # its heirs are reported
+    old = old or find_counterpart(new, sides.before, sides.shared_policies[0])
+    name = name_origin(name)
     was, now = (cast("DefinitionsEntry", side.get("definition") or {}) for side in (old, new))
     in_effect = {} if _is_no_longer_skipped(old, new, sides.before) else was
     for key, rule in _LIMITS.items():
@@ -163,10 +180,12 @@ def _warn_of_lost_dead_letters(
 def _warn_of_lower_delivery_limit(
     name: str, was: DefinitionsEntry, now: DefinitionsEntry
 ) -> Iterator[Consequence]:
-    if not now and "/warren.backlog." in name:
-        return  # a removed link: nothing consumes its queue, so no message returns to it
-    # RabbitMQ 4's default is 20 (quorum queues guide, "Repeated Requeues").
-    before, after = (int(side.get("delivery-limit", 20)) for side in (was, now))
+    if not now:
+        return  # the default policy takes over, or nothing consumes the queue of a removed link
+    # Without the key, RabbitMQ's default applies (quorum queues guide, "Repeated Requeues").
+    before, after = (int(side.get("delivery-limit", 20)) if side else -1 for side in (was, now))
+    if "delivery-limit" not in now and "delivery-limit" not in was:
+        return
     unlimited = 2**31
     if (after if after >= 0 else unlimited) < (before if before >= 0 else unlimited):
         outcome = "dead-lettered" if "dead-letter-exchange" in now else "dropped"

@@ -103,12 +103,12 @@ def _describe_conversion_changes(before: Mapping[str, bool], after: Spec) -> Ite
     for name, is_converting in (after.get("converting") or {}).items():
         if is_converting and not before.get(name):
             yield Consequence(
-                f"Vhost '{name}' gets convert_classic_queues: new durable queues that ask for classic become "
+                f"Vhost '{name}' converts classic queues: new durable queues that ask for classic become "
                 "quorum queues, and are replicated. Existing ones stay classic until drained and deleted."
             )
         elif before.get(name) and not is_converting:
             yield Consequence(
-                f"Vhost '{name}' loses convert_classic_queues: new queues that ask for classic are not "
+                f"Vhost '{name}' gets convert_classic_queues: false: new queues that ask for classic are not "
                 "replicated, and a failover loses their messages. Converted queues stay as they are.",
                 is_dangerous=True,
             )

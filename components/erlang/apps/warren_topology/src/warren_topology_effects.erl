@@ -19,6 +19,9 @@
 %% Looks at a difference: the broker that answers may be a moment behind the one that has imported.
 -define(LOOKS, 4).
 
+%% DEFAULT_PRIORITY of `document_policies.py`. Anybody's policy may take the place of that one.
+-define(DEFAULT_PRIORITY, -101).
+
 %% Differences that a failure names.
 -define(SHOWN, 5).
 
@@ -160,7 +163,8 @@ find_applied(Live, Level, {Kind, Name} = Subject, Type) ->
           applied().
 find_promised(Declared, Level, {Kind, Name} = Subject, Type, Applied) ->
     Named = fun(Wanted, Policies) -> [One || #{<<"name">> := Its} = One <- Policies, Its =:= Wanted] end,
-    Winners = warren_topology_layout:list_winners(Declared, Level, Subject, Type),
+    Winners = [One || One <- warren_topology_layout:list_winners(Declared, Level, Subject, Type),
+                      maps:get(<<"priority">>, One) =/= ?DEFAULT_PRIORITY],
     take_first(Named(warren_topology_layout:own_policy_name(Kind, Name), maps:get(Level, Declared))
                ++ Named(Applied, Winners) ++ Winners).
 

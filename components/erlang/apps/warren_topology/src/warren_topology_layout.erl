@@ -51,7 +51,7 @@ build_layout(Vhost, Lists) ->
 normalize_arguments(#{<<"arguments">> := #{}} = Object) -> Object;
 normalize_arguments(Object) -> Object#{<<"arguments">> => #{}}.
 
-%% The name of the policy that applies to one object alone (`definitions.py`).
+%% The name of the policy that applies to one object alone (`deployed_policies.py`).
 -spec own_policy_name(kind(), binary()) -> binary().
 own_policy_name(Kind, Name) -> <<"warren.", (atom_to_binary(Kind))/binary, ".", Name/binary>>.
 

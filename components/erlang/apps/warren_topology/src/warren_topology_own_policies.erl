@@ -7,7 +7,7 @@
 
 -export([build_document/3]).
 
-%% OWN_PRIORITY of `definitions.py`: above all policies of users.
+%% OWN_PRIORITY of `deployed_policies.py`: above all policies of users.
 -define(PRIORITY, 100).
 
 %% The policies to import. Leaving: the queues and exchanges. Changing: what the run may change or delete.

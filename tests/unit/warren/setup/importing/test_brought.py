@@ -153,7 +153,7 @@ def test_values_of_cloudpirates_are_read():
 def test_unloaded_chart_definitions_are_reported(write):
     found = Import(write({**VALUES, "definitions": {"queues": [{"name": "work"}]}}))
     assert (found.vhosts, [*found.left_out]) == (
-        {"/": {"convert_classic_queues": True}},
+        {"/": {}},
         ["definitions"],
     )
 

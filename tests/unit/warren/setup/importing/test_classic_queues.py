@@ -1,14 +1,12 @@
 """What `init` and `import` do for applications that were written for classic queues."""
 
 import json
-from dataclasses import replace
 
 import pytest
 
 from tests.unit.warren.setup.importing.brought_files import OLD_SERIES, Import
 from tests.unit.warren.setup.importing.conversion import ONE_REGION, TARGET
 from warren.setup.importing import standby
-from warren.setup.new_project.stack import build_starter_settings
 
 CONVERTED = {"type": "quorum", "converted": True}
 DELAY = {
@@ -56,8 +54,8 @@ def test_with_the_plugin_classic_queues_are_converted(file, name, _arguments, se
     found = Import(file)
     vhost = found.vhosts["shop"]
     assert vhost["queues"][name] == CONVERTED | settings
-    assert (vhost["convert_classic_queues"], vhost.get("default_queue_type")) == (True, None)
-    assert "convert_classic_queues" in found.report
+    assert not vhost.keys() & {"convert_classic_queues", "default_queue_type"}
+    assert "even if they ask for classic" in found.report
     assert "No standby gets" not in found.protection
 
 
@@ -74,7 +72,7 @@ def test_nothing_is_converted_if_the_topology_prevents_replication(monkeypatch):
     monkeypatch.setattr(standby, "choose_dr_settings", lambda *_, **__: {"shape": "none"})
     found = Import("one-lazy-queue.json", "federated-dr.json")
     assert found.vhosts["shop"]["queues"]["archive"]["type"] == "classic"
-    assert "convert_classic_queues" not in found.report + found.text
+    assert "even if they ask for classic" not in found.report + found.text
     assert "write ca unless" in found.report
 
 
@@ -134,17 +132,3 @@ def test_an_exported_converted_queue_is_imported_as_its_application_declares_it(
 def test_a_quorum_default_of_the_export_is_kept(import_vhost):
     vhosts = [{"name": "/", "default_queue_type": "quorum"}]
     assert import_vhost(ONE_REGION, vhosts=vhosts)["default_queue_type"] == "quorum"
-
-
-@pytest.mark.parametrize(
-    ("target", "key", "value"),
-    [
-        (TARGET, "convert_classic_queues", True),
-        (ONE_REGION, "default_queue_type", "classic"),
-        (OLD_SERIES, "default_queue_type", "classic"),
-    ],
-)
-def test_init_writes_and_explains_what_classic_queues_become(target, key, value):
-    values, remarks = build_starter_settings(replace(target, allow=["10.0.0.0/8"]), "dev")
-    assert values["topology"]["vhosts"]["shop"][key] == value
-    assert remarks["topology", "vhosts", "shop", key]

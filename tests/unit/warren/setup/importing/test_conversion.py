@@ -38,8 +38,8 @@ def policy(name, priority, definition, applied="all"):
     ("policies", "effective"),
     [
         ([policy("ttl", 0, {"message-ttl": 5}), policy("ha", 1, {"ha-mode": "all"})], {}),
-        ([policy("a", 0, {"max-length": 1}), policy("b", 0, {"expires": 2})], {"expires": 2}),
-        ([policy("a", -5, {"max-length": 1}, "classic_queues")], {"max-length": 1}),
+        ([policy("a", 0, {"message-ttl": 1}), policy("b", 0, {"expires": 2})], {"expires": 2}),
+        ([policy("a", -5, {"message-ttl": 1}, "classic_queues")], {"message-ttl": 1}),
     ],
 )
 def test_a_converted_queue_keeps_the_policy_that_applied(policies, effective):

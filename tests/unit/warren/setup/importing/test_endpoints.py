@@ -204,8 +204,7 @@ def test_a_shovel_whose_queue_lacks_a_delivery_limit_is_kept():
         "vhost": "billing",
         "queue": "invoices",
     }
-    assert shop["queues"]["invoices"] == {"type": "quorum", "delivery_limit": -1}
-    assert "delivery_limit -1 instead of RabbitMQ's 20" in found.report
+    assert shop["queues"]["invoices"] == {"type": "quorum"}
     assert not found.left_out
 
 

@@ -7,7 +7,7 @@ import yaml
 
 from tests.unit.warren.setup.importing.command import imported, run, told
 from tests.unit.warren.setup.importing.conversion import parameter
-from warren.components.settings.models.topology.vhost import effective_policy
+from warren.components.settings.models.topology.deployed_policies import effective_policy
 
 URI = "amqps://shop:hunter%2F2@partner.example/theirs"
 

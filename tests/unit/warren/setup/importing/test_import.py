@@ -27,7 +27,10 @@ def test_definitions_become_a_topology(tmp_path):
         ("unrouted", "archive", ""),
     ]
     assert shop.limits.max_connections == 100
-    assert shop.operator_policies["longest"].definition == {"max-length": 1_000_000}
+    assert shop.operator_policies["longest"].definition == {
+        "max-length": 1_000_000,
+        "overflow": "drop-head",
+    }
     assert settings.dr.shape == "active-passive"
     assert answer["imported"]["queues"] == 4
 

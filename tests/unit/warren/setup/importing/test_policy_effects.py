@@ -3,7 +3,7 @@
 import pytest
 
 from tests.unit.warren.setup.importing.conversion import converted, parameter
-from warren.components.settings.models.topology.vhost import compute_queue_settings
+from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
 
 QUEUES = [
     {"name": "cache", "durable": True, "arguments": {}},
@@ -54,6 +54,15 @@ def test_the_report_names_a_queue_that_loses_its_operator_policy():
     assert "queues.cache: its operator policies now give it no max-length" in report
 
 
-def test_the_report_names_what_rabbitmq_ignores():
-    policy = define_policy({"dead-letter-exchange": "", "dead-letter-strategy": "at-least-once"})
-    assert "`up` warns of this until you change it" in import_policy(policy)[1]
+def test_the_report_names_what_up_refuses():
+    keys = {"dead-letter-strategy": "at-least-once", "overflow": "drop-head"}
+    policy = define_policy({"dead-letter-exchange": "", **keys})
+    assert "`up` refuses this until you change it" in import_policy(policy)[1]
+
+
+def test_a_length_limit_goes_on_dropping_the_oldest_messages():
+    in_effect, report = import_policy(define_policy({"max-length": 5}))
+    assert {keys["overflow"] for keys in in_effect.values() if "max-length" in keys} == {
+        "drop-head"
+    }
+    assert "overflow drop-head, as before" in report

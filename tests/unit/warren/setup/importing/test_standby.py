@@ -18,7 +18,6 @@ def test_external_federation_keeps_the_replication_and_follows_the_primary():
 def test_a_federated_stack_with_copies_gets_no_replication_unasked():
     values = Import("federated-dr.json").values
     values["dr"].pop("replicate", None)
-    del values["topology"]["vhosts"]["shop"]["convert_classic_queues"]
     assert {link.kind for link in parse(values).links} == {"copy"}
 
 

@@ -183,7 +183,7 @@ Binding:
     destination: [done, $SHOP/bindings/0/queue]
     destinationType: [exchange, $SHOP/bindings/0/to_exchange, amq.topic, { destination: amq.topic }]
     routingKey: [eu, $SHOP/bindings/0/routing_key]
-    arguments: [{ land: eu }, $SHOP/bindings/0/arguments]
+    arguments: [{ land: eu }, $SHOP/bindings/0/arguments, { land: eu }, { source: amq.headers }]
   identifies: *cluster
   left_out: *only_connection
 
@@ -195,7 +195,7 @@ Policy:
     pattern: [^a, $SHOP/policies/it/pattern]
     applyTo: [classic_queues, $SHOP/policies/it/apply_to]
     priority: [7, $SHOP/policies/it/priority]
-    definition: [{ max-length: 7 }, $SHOP/policies/it/definition]
+    definition: [{ message-ttl: 7 }, $SHOP/policies/it/definition]
   identifies: *cluster
   left_out: *only_connection
 
@@ -207,7 +207,7 @@ OperatorPolicy:
     pattern: [^a, $SHOP/operator_policies/it/pattern]
     applyTo: [classic_queues, $SHOP/operator_policies/it/apply_to]
     priority: [7, $SHOP/operator_policies/it/priority]
-    definition: [{ max-length: 7 }, $SHOP/operator_policies/it/definition]
+    definition: [{ message-ttl: 7 }, $SHOP/operator_policies/it/definition]
   identifies: *cluster
   left_out: *only_connection
 
