@@ -45,7 +45,15 @@ def list_definitions(update, users):
             for item in items
             if is_compared(section, item, users) and not is_set(item)
         }
+        found.add(f"{region} converts {list_converting(sections['global_parameters'])}")
     return found
+
+
+def list_converting(parameters):
+    """Returns the vhosts that convert classic queues, from the two parameters that the plugin reads."""
+    values = {one["name"]: one["value"] for one in parameters}
+    replication = json.loads(values.get("warren_replication", "{}"))
+    return sorted({*replication.get("converting", ()), *values.get("warren_converting", ())})
 
 
 def read_documents(update):
@@ -81,11 +89,11 @@ def describe_object(item, sets):
 
 
 def summarize(messages):
-    """Returns how each message begins after its key, without the names of keys, which differ."""
+    """Returns how each message begins after its key, without the names of keys and remedies, which differ."""
     summaries = set()
     for message in messages:
         text = re.sub(r"^((\S+|link '\S+'|the VirtualHost's \S+): )+", "", message.strip())
-        text = _KEY_NAMES.sub("", text)
+        text = re.split(r"; |, but ", _KEY_NAMES.sub("", text))[0]
         summaries.add(" ".join(re.findall(r"(?<![\w.])[a-z0-9]+(?![\w]|\.\w)", text)[:8]))
     return summaries
 
