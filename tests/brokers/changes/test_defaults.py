@@ -90,11 +90,19 @@ def test_a_full_queue_keeps_all_that_it_has_confirmed(broker, form):
 
 
 def test_a_new_limit_keeps_a_longer_backlog_through_each_change_of_its_policy(broker):
-    limit = define_policy({"max-length": 10})
+    limit = {"p": define_policy({"max-length": 10})}
+    ring = {"zero": define_policy({"max-length": 1, "overflow": "drop-head"})}
     vhost = {"queues": {"work": {}, "cache": {"type": "classic"}}}
+    exempt = {name: one | {"overflow": "reject-publish"} for name, one in vhost["queues"].items()}
     apply_document(broker, render_document("components", vhost))
     assert [publish(broker, 50, name) for name in vhost["queues"]] == [50, 50]
-    for limits in ({"policies": {"p": limit}}, {"operator_policies": {"p": limit}}, {}):
+    for limits in (
+        {"policies": limit},
+        {},
+        {"operator_policies": limit},
+        {"policies": ring, "queues": exempt},
+        {},
+    ):
         apply_document(broker, render_document("components", vhost | limits))
         assert [count_ready(broker, name) for name in vhost["queues"]] == [50, 50]
 

@@ -129,7 +129,7 @@ def test_job_and_status_report_a_setting_that_an_undeclared_policy_displaces(bro
     )
     (drift,) = list_drift(broker, document)
     assert re.match(
-        "queue work in vhost shop: .*max-length 30 is declared and not in effect", drift
+        "queue work in vhost shop: .*max-length 30.* is declared and not in effect", drift
     )
     assert "policy 'by hand'" in drift
     with pytest.raises(ErlangError, match=r"queue work in vhost shop .*max-length") as failure:

@@ -168,7 +168,9 @@ sort_for_deletion(Items) ->
               ({_, <<"/api/parameters/shovel/", _/binary>>}) -> 0;
               ({Kind, _}) -> maps:get(Kind, Ranks, 10)
            end,
-    [Item || {_, Item} <- lists:sort([{Rank(Item), Item} || Item <- Items])].
+    %% A queue's own policy may keep from it another one that goes too, and that would drop its messages.
+    IsOwn = fun({_, Path}) -> binary:match(Path, <<"/warren.queue.">>) =/= nomatch end,
+    [Item || {_, _, Item} <- lists:sort([{Rank(Item), IsOwn(Item), Item} || Item <- Items])].
 
 %% Whether an item may hold messages, or lead to queues that do.
 -spec can_hold_messages(item()) -> boolean().

@@ -23,6 +23,10 @@
 
 -define(STAGES, [routes, rings, diversions, upstreams, upstream_sets, links, admissions, limits]).
 
+%% Keys of policies that count only when a queue is created.
+-define(AT_CREATION,
+        [<<"stream-max-segment-size-bytes">>, <<"initial-cluster-size">>, <<"queue-leader-locator">>]).
+
 -spec import_document(client(), document()) -> ok.
 import_document(Client, Document) ->
     Queues = case [Policy || Policy <- section(<<"policies">>, Document), has_dead_letters(Policy)] of
@@ -32,9 +36,17 @@ import_document(Client, Document) ->
     ByVhost = maps:groups_from_list(fun({Vhost, _}) -> Vhost end, fun({_, Name}) -> Name end, Queues),
     lists:foreach(
       fun(Stage) ->
+              set_overflows(Client, warren_topology_overflows:build_document(Client, Stage)),
               warren_topology_restarts:change_and_wait(Client, fun() -> post_definitions(Client, Stage) end)
       end, split_into_stages(Document, ByVhost)),
     warren_topology_log:info("imported ~ts", [warren_topology_document:summarize(Document)]).
+
+%% A classic queue reads its policy when it gets round to the broker's notice, and does not say when.
+-spec set_overflows(client(), document()) -> ok.
+set_overflows(_, Policies) when map_size(Policies) =:= 0 -> ok;
+set_overflows(Client, Policies) ->
+    warren_topology_restarts:change_and_wait(Client, fun() -> post_definitions(Client, Policies) end),
+    warren_topology_http:pause(Client).
 
 %% Returns the documents to import, in order; none is empty. Pure.
 -spec split_into_stages(document(), queues()) -> [document()].
@@ -49,8 +61,8 @@ split_into_stages(Document, Queues) ->
                              <- section(<<"global_parameters">>, Document)] =/= [],
     Rings = warren_topology_document:list_ring_bindings(Document),
     Others = Document#{<<"bindings">> => section(<<"bindings">>, Document) -- Rings},
-    Staged = [{choose_stage(Section, Object, Clients, Queues), Section, Object}
-              || Section := Objects <- Others, Object <- Objects]
+    Staged = order_policies([{choose_stage(Section, Object, Clients, Queues), Section, Object}
+                             || Section := Objects <- Others, Object <- Objects], Queues)
         ++ [{rings, <<"bindings">>, Binding} || Binding <- Rings]
         %% Until the agents have the new roles, they set the limits of a user that is no longer fenced.
         ++ [{limits, <<"users">>, User} || IsFenced, #{<<"limits">> := Limits} = User
@@ -58,6 +70,33 @@ split_into_stages(Document, Queues) ->
                                            maps:get(<<"max-connections">>, Limits, -1) =/= 0],
     [maps:groups_from_list(fun({_, Section, _}) -> Section end, fun({_, _, Object}) -> Object end, Part)
      || Stage <- ?STAGES, Part <- split_stage(Stage, [One || {Of, _, _} = One <- Staged, Of =:= Stage])].
+
+%% RabbitMQ sets one policy at a time. Suppose that `ring` is new and drops messages, and that the new policy
+%% `warren.queue.work` keeps it from `work`: with `ring` first, `work` would be cut in between. So the higher
+%% priority comes first, and where some of a vhost's policies wait for the bindings, the others wait too.
+-spec order_policies([{stage(), binary(), object()}], queues()) -> [{stage(), binary(), object()}].
+order_policies(Staged, Queues) ->
+    Waiting = #{Vhost => true || {diversions, <<"policies">>, #{<<"vhost">> := Vhost} = Policy} <- Staged,
+                                 has_dead_letters(Policy)},
+    Delay = fun({routes, <<"policies">>, #{<<"vhost">> := Vhost} = Policy} = One)
+                  when is_map_key(Vhost, Waiting) ->
+                    case can_wait(Policy, Queues) of true -> setelement(1, One, diversions); false -> One end;
+               (One) -> One
+            end,
+    Ranked = [{-read_priority(Object), Delay(One)} || {_, _, Object} = One <- Staged],
+    [One || {_, One} <- lists:keysort(1, Ranked)].
+
+-spec can_wait(object(), queues()) -> boolean().
+can_wait(#{<<"name">> := <<"warren.queue.", _/binary>>} = Policy, Queues) ->
+    matches_existing_queue(Policy, Queues);
+can_wait(#{<<"definition">> := #{} = Keys}, _) -> maps:with(?AT_CREATION, Keys) =:= #{};
+can_wait(_, _) -> false.
+
+%% Of a policy or an operator policy; 0 for all else, which so keeps its order.
+-spec read_priority(object()) -> number().
+read_priority(#{<<"component">> := <<"operator_policy">>, <<"value">> := Policy}) -> read_priority(Policy);
+read_priority(#{<<"priority">> := Priority}) -> Priority;
+read_priority(_) -> 0.
 
 %% Each upstream set restarts all links, which have to come up in between. A ring shares out keys by the
 %% order of its bindings, and RabbitMQ imports those of one document in any order.

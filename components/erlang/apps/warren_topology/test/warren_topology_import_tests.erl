@@ -41,6 +41,14 @@ a_policy_diverts_existing_messages_only_after_the_bindings_test_() ->
                              {1, policy('warren.queue.new', '^new$', 0, Dead)},
                              {2, policy(p, '^y$', 0, #{'alternate-exchange' => x})}]].
 
+a_queue_gets_its_own_policy_before_one_that_would_drop_its_messages_test() ->
+    Policies = [policy(expiring, '.', 0, #{'message-ttl' => 1}),
+                policy(segments, '.', 0, #{'stream-max-segment-size-bytes' => 1}),
+                policy('warren.queue.old', '^old$', 100, #{'dead-letter-exchange' => x})],
+    Stages = warren_topology_import:split_into_stages(json(#{policies => Policies}), #{<<"v">> => [<<"old">>]}),
+    ?assertEqual([[<<"segments">>], [<<"warren.queue.old">>, <<"expiring">>]],
+                 [[Name || #{<<"name">> := Name} <- Some] || #{<<"policies">> := Some} <- Stages]).
+
 a_user_that_is_no_longer_fenced_gets_its_limits_after_the_roles_test() ->
     Users = [#{name => Name, limits => #{'max-connections' => Limit}} || {Name, Limit} <- [{a, 9}, {b, 0}]],
     ?assertEqual([[a, b], [warren_fence], [a]],
