@@ -131,11 +131,10 @@ def test_a_new_delay_queue_is_classic_so_that_each_declaration_renews_it(lone):
     lone.put("permissions", "shop", "guest", configure=".*", write=".*", read=".*")
     with lone.channel("shop") as channel:
         channel.confirm_delivery()
-        channel.queue_declare("jobs", durable=True)
+        channel.queue_declare("jobs", durable=True, arguments={"x-expires": 10**6})
         channel.queue_declare("delay", durable=True, arguments=delay)
         kinds = [lone.get("queues", "shop", name)["type"] for name in ("jobs", "delay")]
         assert kinds == ["quorum", "classic"]
 
-        typed = {"x-expires": 10**6, "x-queue-type": "quorum"}
-        channel.queue_declare("earlier", durable=True, arguments=typed)
-        channel.queue_declare("earlier", durable=True, arguments={"x-expires": 10**6})
+        channel.queue_declare("earlier", durable=True, arguments=delay | {"x-queue-type": "quorum"})
+        channel.queue_declare("earlier", durable=True, arguments=delay)

@@ -1,8 +1,9 @@
 %% Makes a classic queue of a delay queue that an application declares without a type.
 %%
-%% Symfony and Laravel keep a delayed job in a queue with `x-expires`, which they declare again for each job.
-%% That renews the expiry of a classic queue. A quorum queue, the default of warren's vhosts, expires with its
-%% jobs. Where the replication's plugin runs, it converts such a queue instead (warren_replication_methods).
+%% Symfony and Laravel keep a delayed job in a queue with `x-expires` and a dead-letter exchange, which they
+%% declare again for each job. That renews the expiry of a classic queue. A quorum queue, the default of
+%% warren's vhosts, expires with its jobs. Where the replication's plugin runs, it converts such a queue
+%% instead (warren_replication_methods).
 -module(warren_broker_delays).
 
 %% rabbit_registry insists on it, and the compiler does not see RabbitMQ.
@@ -42,7 +43,7 @@ init(Channel) -> rabbit_channel:get_vhost(Channel).
 -spec intercept(tuple(), Content, Vhost :: binary()) -> {tuple(), Content}.
 intercept(#'queue.declare'{passive = false, queue = Name, arguments = Arguments} = Method, Content, Vhost) ->
     Keys = [Key || {Key, _, _} <- Arguments],
-    IsDelay = lists:member(<<"x-expires">>, Keys) andalso Keys -- ?TYPED =:= Keys,
+    IsDelay = [<<"x-expires">>, <<"x-dead-letter-exchange">>] -- Keys =:= [] andalso Keys -- ?TYPED =:= Keys,
     case IsDelay andalso not has_plugin() andalso can_be_classic(rabbit_misc:r(Vhost, queue, Name)) of
         true -> {Method#'queue.declare'{arguments = [{?TYPE, longstr, <<"classic">>} | Arguments]}, Content};
         false -> {Method, Content}
