@@ -15,6 +15,7 @@ from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.validation.model import Finding
 from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.context import Context
+from warren.components.shared.engine_protocol import IS_BASE
 
 
 def refuse_unsafe(findings: Iterable[Finding], refuse: Callable[[Iterable[Finding]], None]) -> None:
@@ -26,6 +27,8 @@ def refuse_unsafe(findings: Iterable[Finding], refuse: Callable[[Iterable[Findin
     Raises:
         SettingsError: there are findings, and the update is no failover.
     """
+    if pulumi.runtime.get_config(IS_BASE):
+        return
     try:
         refuse(findings)
     except SettingsError as error:

@@ -21,6 +21,10 @@ LIVE_ROLE = "command:live_role"
 CHECKED_LOSSES = "command:checked_losses"
 """The config key with the losses that `warren up` accepts for one run, named as in `warren:accept_loss`."""
 
+IS_BASE = "command:is_base"
+"""The config key that is set while `warren plan --against` runs the earlier version. That version is deployed
+already, so its unsafe declarations are not refused."""
+
 SAFEGUARD = "warren:guards:Safeguard"
 """The type of the empty resource that protects a component by default. `warren down` deletes it."""
 

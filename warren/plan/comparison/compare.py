@@ -414,6 +414,12 @@ def compare_with_reference(
         base["violations"] = []
         if (base_directory / f"Pulumi.{stack}.yaml").exists():
             base = describe_in_subprocess(
-                base_directory, stack, reference, salt, addresses, check_policies=policies
+                base_directory,
+                stack,
+                reference,
+                salt,
+                addresses,
+                check_policies=policies,
+                is_base=True,
             )
         return compare_descriptions(stack, reference, base, head.result())

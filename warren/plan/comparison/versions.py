@@ -13,12 +13,14 @@ import sys
 import tempfile
 from collections.abc import Generator, Mapping
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, cast
 
 import pulumi
 
 from warren.components.settings.models.links.registry import list_link_kinds
+from warren.components.shared.engine_protocol import IS_BASE
 from warren.errors import WarrenError
 from warren.plan.comparison.description import describe_project
 from warren.project.project import read_project
@@ -93,6 +95,7 @@ def describe_in_subprocess(
     addresses: Mapping[str, str],
     *,
     check_policies: bool = False,
+    is_base: bool = False,
 ) -> dict[str, Any]:
     """Describes a version in a separate process, since a process can only import one version of a module.
 
@@ -102,6 +105,7 @@ def describe_in_subprocess(
         salt: see `describe_project`; passed by standard input, so that process lists do not show it.
         addresses: see `describe_project`.
         check_policies: see `describe_project`.
+        is_base: whether it is the earlier version, which may have what the later one has to mend.
 
     Raises:
         WarrenError: the version can't be planned.
@@ -123,6 +127,7 @@ def describe_in_subprocess(
                 "salt": salt,
                 "addresses": dict(addresses),
                 "check_policies": check_policies,
+                "is_base": is_base,
             }
         ),
         cwd=directory,
@@ -149,7 +154,13 @@ def _cannot_plan_error(stack: str, name: str, reason: str, exit_code: int) -> Wa
 
 
 def describe_here(
-    directory: str, stack: str, salt: str, addresses: Mapping[str, str], check_policies: bool
+    directory: str,
+    stack: str,
+    salt: str,
+    addresses: Mapping[str, str],
+    *,
+    check_policies: bool,
+    is_base: bool,
 ) -> str:
     """Returns the description as JSON. Runs the version's own components with this version's engine.
 
@@ -164,11 +175,10 @@ def describe_here(
     # The process ends after this, so skip the last garbage collection.
     atexit.register(gc.freeze)
     try:
-        return json.dumps(
-            describe_project(
-                read_project(Path(directory), stack), salt, addresses, check_policies=check_policies
-            )
-        )
+        project = read_project(Path(directory), stack)
+        if is_base:
+            project = replace(project, config={**project.config, IS_BASE: True})
+        return json.dumps(describe_project(project, salt, addresses, check_policies=check_policies))
     except WarrenError as error:
         return json.dumps({"error": str(error), "exit_code": error.exit_code})
     except pulumi.ConfigMissingError as error:

@@ -42,7 +42,7 @@ def same_program(monkeypatch: pytest.MonkeyPatch) -> None:
     """Versions that differ only in their stack files need no processes, and each is described once."""
     known, one_at_a_time = {}, threading.Lock()
 
-    def described(directory, stack, _name, _salt, addresses, *, check_policies):
+    def described(directory, stack, _name, _salt, addresses, *, check_policies, **_):
         key = (directory / f"Pulumi.{stack}.yaml").read_text("utf-8"), check_policies
         with one_at_a_time:
             if key not in known:

@@ -94,3 +94,16 @@ def test_failed_plan_keeps_the_key_that_is_at_fault(tmp_path, line, message):
     (tmp_path / "__main__.py").write_text(f"import pulumi, warren.components as mq\n{line}")
     with pytest.raises(WarrenError, match=message):
         describe_in_subprocess(tmp_path, "prod", "main", "salt", {})
+
+
+def test_the_change_that_mends_an_unsafe_declaration_can_be_compared_with_its_base(tmp_path):
+    write_new_project(tmp_path)
+    (tmp_path / "__main__.py").write_text(
+        "import warren.components as mq\n"
+        'east = mq.RabbitMQCluster("east", allowed_sources=["10.0.0.0/8"])\n'
+        'binding = {"exchange": "amq.direct", "queue": "work"}\n'
+        'mq.VirtualHost("shop", clusters=[east], queues={"work": {}}, bindings=[binding])\n'
+    )
+    with pytest.raises(WarrenError, match="routing_key: missing"):
+        describe_in_subprocess(tmp_path, "prod", "the working tree", "salt", {})
+    assert describe_in_subprocess(tmp_path, "prod", "main", "salt", {}, is_base=True)["resources"]
