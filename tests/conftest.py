@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import asyncio
 import signal
 from pathlib import Path
 
 import hypothesis
 import pytest
 
+from tests.support.event_loop import ensure_event_loop
 from tests.support.patience import UNIT_PATIENCE
 
 UNIT_TESTS = Path(__file__).parent / "unit"
@@ -22,11 +22,7 @@ hypothesis.settings.load_profile("warren")
 
 @pytest.fixture(autouse=True)
 def _event_loop() -> None:
-    """Pulumi's Outputs need one, and `asyncio.run` in an earlier test leaves the process without."""
-    try:
-        asyncio.get_event_loop()
-    except RuntimeError:
-        asyncio.set_event_loop(asyncio.new_event_loop())
+    ensure_event_loop()
 
 
 def pytest_configure() -> None:

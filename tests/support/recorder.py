@@ -9,6 +9,7 @@ import pulumi
 from pulumi.runtime import mocks, rpc
 from pulumi.runtime.proto import resource_pb2
 
+from tests.support.event_loop import ensure_event_loop
 from warren.components.shared.engine_protocol import READ_STATE
 from warren.plan.model import Step
 from warren.testing.mocks import IDENTITIES, Mocks
@@ -154,6 +155,7 @@ class Answers(Mocks):
 def record(program, *, preview=False, lookup=None):
     """Runs `program` and gives what it registered. `lookup` answers calls for existing resources."""
     monitor = Monitor(preview=preview, lookup=lookup)
+    ensure_event_loop()
     mocks.set_mocks(monitor.mocks, project=PROJECT, stack=STACK, preview=preview, monitor=monitor)
 
     @mocks.test
