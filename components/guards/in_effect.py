@@ -110,7 +110,7 @@ def _find_limit_losses(topology: Topology, regions: Sequence[_Region]) -> list[L
 
 
 def _compare_limits(topology: Topology, region: _Region) -> Iterator[Loss]:
-    # Nothing may stop a failover, also if it has to apply the program's definitions.
+    # Nothing may stop a failover. One that has to apply the program's definitions still holds such limits.
     can_refuse = not get_outage().may_promote
     has_outside_logins = region.broker is None or region.broker.authentication is not None
     for name, vhost in topology.vhosts.items():
@@ -118,4 +118,7 @@ def _compare_limits(topology: Topology, region: _Region) -> Iterator[Loss]:
         for change in list_limit_changes(
             name, regional, region.deployed, has_outside_logins=has_outside_logins
         ):
+            if change.is_loss and get_outage().is_failover:
+                get_outage().held_limits.add(name)
+                continue
             yield Loss(f"messages/{name}" if change.is_loss and can_refuse else None, change.text)

@@ -13,6 +13,7 @@ from warren.components.hold.held_changes import get_held_changes
 from warren.components.hold.outage import get_outage
 from warren.components.settings.models.links.replication import PARAMETER
 from warren.components.settings.models.topology.users import ADMIN
+from warren.components.settings.rabbitmq.document_policies import OWN_POLICY
 from warren.components.shared.inputs import replace_unknown
 from warren.components.state.deployed import get_known_state
 from warren.components.state.fence import read_fence
@@ -89,6 +90,8 @@ def _hold_document(
         new = json.loads(text)
         held = copy.deepcopy(new if outage.applies_definitions else deployed)
         _set_passwords(held, new, deployed)
+        if outage.applies_definitions:
+            _hold_policies(held, deployed, outage.held_limits)
         follow_roles(held, new)
         # The order of the links between three regions follows the roles.
         return (
@@ -109,6 +112,22 @@ def _sort_objects(value: object) -> object:
     if isinstance(value, list):
         return sorted(json.dumps(item, sort_keys=True) for item in cast("list[object]", value))
     return value
+
+
+def _hold_policies(held: _Document, deployed: _Document, vhosts: Collection[str]) -> None:
+    """Gives the deployed queues of these vhosts their deployed policies. Links and new queues get theirs."""
+    own = {(item["vhost"], OWN_POLICY + item["name"]) for item in deployed.get("queues", ())}
+
+    def is_held(item: _Document) -> bool:
+        is_policy = item.get("component") in (None, "operator_policy") and item["vhost"] in vhosts
+        is_for_others = (
+            item["name"].startswith("warren.") and (item["vhost"], item["name"]) not in own
+        )
+        return is_policy and not is_for_others
+
+    for section in ("policies", "parameters") if vhosts else ():
+        others = (item for item in held.get(section, ()) if not is_held(item))
+        held[section] = [*others, *filter(is_held, deployed.get(section, ()))]
 
 
 def _set_passwords(held: _Document, new: _Document, deployed: _Document) -> None:

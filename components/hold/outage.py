@@ -48,6 +48,7 @@ class Outage:
         is_active_active: whether the failover takes over the traffic of an active region.
         applies_definitions: whether a failover applies the program's definitions, not the deployed ones.
         outdated: the new primaries that need those definitions before they open.
+        held_limits: the vhosts whose new limits would drop messages, so that their policies stay even then.
         assumed: the config's roles, while the program has declared none for their regions.
     """
 
@@ -57,6 +58,7 @@ class Outage:
     is_active_active: bool = False
     applies_definitions: bool = False
     outdated: set[str] = field(default_factory=set[str])
+    held_limits: set[str] = field(default_factory=set[str])
     assumed: Dr | None = None
     _primaries: set[str] = field(default_factory=set[str])
 
@@ -83,11 +85,14 @@ class Outage:
         self.lost.update(prefix + name for name in dr.lost)
         primary = prefix + dr.primary
         may_promote = bool(dr.lost) and dr.opened_epoch != dr.epoch
-        state = read_state_once() if may_promote and dr.hold_changes and dr.fence else None
+        state = read_state_once() if may_promote and dr.fence else None
         self.may_fail_over_unheld |= may_promote and state is None
         if state is None or primary in self._primaries:
             return
         if not _is_promoting(state, dr, prefix, peers, live_epoch):
+            return
+        if not dr.hold_changes:
+            self.may_fail_over_unheld = True
             return
         self._primaries.add(primary)
         if _needs_repair(state, primary):

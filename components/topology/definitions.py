@@ -16,7 +16,7 @@ from warren.components.settings.models.topology.exchanges import find_exchange
 from warren.components.settings.models.topology.limits import VhostLimits
 from warren.components.settings.models.topology.queues import Queue
 from warren.components.settings.models.topology.topology import Topology, vhost_limits
-from warren.components.settings.models.topology.users import User, detect_hash_algorithm
+from warren.components.settings.models.topology.users import ADMIN, User, detect_hash_algorithm
 from warren.components.settings.models.topology.vhost import Binding, Exchange, Vhost
 from warren.components.settings.rabbitmq.document_policies import DocumentPolicy
 from warren.components.settings.rabbitmq.safe_policies import (
@@ -130,7 +130,10 @@ def build_definitions(
         name: build_vhost_policies(vhost, _collect_link_policy_keys(name, links))
         for name, vhost in vhosts.items()
     }
-    has_policymaker = any("policymaker" in user.tags for user in roles.values())
+    has_policymaker = any(broker.authentication is not None for broker in brokers) or any(
+        name != ADMIN and {user.role, *user.tags} & {"administrator", "policymaker"}
+        for name, user in roles.items()
+    )
     names = {DEFAULT_POLICY: NSERVICEBUS_DEFAULT_POLICY} if has_policymaker else {}
     global_parameters = [
         *([] if fence is None else [_define_fence_parameter(fence, topology, links)]),
@@ -205,7 +208,7 @@ def build_definitions(
             *(
                 _define_operator_policy(vhost, name, policy)
                 for vhost, deployed in policies.items()
-                for name, policy in deployed.operator.items()
+                for name, policy in (deployed.operator | deployed.own_operator).items()
             ),
             *links.parameters,
         ],

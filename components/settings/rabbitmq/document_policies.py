@@ -59,10 +59,12 @@ class VhostPolicies:
     Attributes:
         own: those for a single queue. A vhost may have a thousand, so their patterns are not tried on others.
         shared: all other policies.
+        own_operator, operator: the same of operator policies.
     """
 
     own: dict[str, DocumentPolicy] = field(default_factory=dict[str, DocumentPolicy])
     shared: dict[str, DocumentPolicy] = field(default_factory=dict[str, DocumentPolicy])
+    own_operator: dict[str, DocumentPolicy] = field(default_factory=dict[str, DocumentPolicy])
     operator: dict[str, DocumentPolicy] = field(default_factory=dict[str, DocumentPolicy])
 
     def is_part_of(self, other: VhostPolicies) -> bool:
@@ -70,6 +72,7 @@ class VhostPolicies:
         pairs = (
             (self.own, other.own),
             (self.shared, other.shared),
+            (self.own_operator, other.own_operator),
             (self.operator, other.operator),
         )
         return all(
@@ -78,16 +81,16 @@ class VhostPolicies:
 
     def list_candidates(self, kind: str, name: str) -> Policies:
         """Returns the policies, but not the operator policies, that may apply to an object."""
-        own = f"{OWN_POLICY}{name}"
-        if kind == EXCHANGE or own not in self.own:
-            return self.shared
-        return {**self.shared, own: self.own[own]}
+        return _add_own_policy(self.shared, self.own, kind, name)
+
+    def list_operator_candidates(self, kind: str, name: str) -> Policies:
+        return _add_own_policy(self.operator, self.own_operator, kind, name)
 
     def compute_definition(self, kind: str, name: str) -> dict[str, Any]:
         """Returns the keys of the policy and the operator policy that apply to an object."""
         return merge_operator_policy(
             select_definition(self.list_candidates(kind, name), kind, name),
-            select_definition(self.operator, kind, name),
+            select_definition(self.list_operator_candidates(kind, name), kind, name),
         )
 
     def compute_promise(self, kind: str, name: str) -> dict[str, Any]:
@@ -95,13 +98,20 @@ class VhostPolicies:
         own = None if kind == EXCHANGE else self.own.get(f"{OWN_POLICY}{name}")
         shared = {key: one for key, one in self.shared.items() if one.priority != DEFAULT_PRIORITY}
         keys = own.definition if own else select_definition(shared, kind, name)
-        return merge_operator_policy(keys, select_definition(self.operator, kind, name))
+        return merge_operator_policy(
+            keys, select_definition(self.list_operator_candidates(kind, name), kind, name)
+        )
 
     def compute_settings(self, queue: _Object) -> dict[str, Any]:
         """Returns the values in effect on a document's queue."""
         kind = read_queue_type(queue)
         definition = self.compute_definition(kind, queue["name"])
         return merge_arguments(kind, definition, queue.get("arguments") or {})
+
+
+def _add_own_policy(shared: Policies, own: Policies, kind: str, name: str) -> Policies:
+    key = f"{OWN_POLICY}{name}"
+    return shared if kind == EXCHANGE or key not in own else {**shared, key: own[key]}
 
 
 def index_policies(documents: Iterable[_Object]) -> Mapping[str, VhostPolicies]:
@@ -114,5 +124,8 @@ def index_policies(documents: Iterable[_Object]) -> Mapping[str, VhostPolicies]:
             section[item["name"]] = read_policy(item)
         for item in document.get("parameters") or ():
             if item["component"] == "operator_policy":
-                index[item["vhost"]].operator[item["name"]] = read_policy(item["value"])
+                policies = index[item["vhost"]]
+                is_own = item["name"].startswith(OWN_POLICY)
+                section = policies.own_operator if is_own else policies.operator
+                section[item["name"]] = read_policy(item["value"])
     return index

@@ -6,6 +6,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from itertools import product
 from typing import Any
 
 from warren.components.settings.models.links.users import USER
@@ -16,8 +17,9 @@ from warren.components.settings.models.topology.deployed_policies import (
 from warren.components.settings.models.topology.permissions import NOTHING
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
 from warren.components.settings.models.topology.vhost import Vhost
-from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES_BY_APPLY_TO
+from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES, QUEUE_TYPES_BY_APPLY_TO
 from warren.components.settings.rabbitmq.document_policies import (
+    DEFAULT_PRIORITY,
     VhostPolicies,
     index_policies,
     read_queue_type,
@@ -29,6 +31,7 @@ from warren.components.settings.rabbitmq.policy_selection import (
     list_unsupported_keys,
     merge_arguments,
 )
+from warren.components.settings.rabbitmq.safe_policies import name_origin
 from warren.components.settings.rules.protection import format_names
 
 _SECONDS = {"Y": 365 * 86_400, "M": 30 * 86_400, "D": 86_400, "h": 3600, "m": 60, "s": 1}
@@ -37,7 +40,7 @@ _DROPS_OLDEST = "messages beyond this limit are {fate} at once, the oldest first
 _CONSEQUENCES = {
     "max-length": _DROPS_OLDEST,
     "max-length-bytes": _DROPS_OLDEST,
-    "message-ttl": "waiting messages of that age, in milliseconds, are {fate}",
+    "message-ttl": "messages that wait for that many milliseconds are {fate}",
     "max-age": "older messages are dropped",
     "expires": "a queue that is unused for that many milliseconds is deleted with its messages",
     "delivery-limit": "a message that is returned more often is {fate}",
@@ -110,21 +113,34 @@ def _lets_applications_declare(deployed: _Document, vhost: str) -> bool:
 
 
 def _list_policy_losses(vhost: Vhost, deployed: VhostPolicies) -> Iterator[tuple[_Effect, str]]:
-    """Applications' queues are not known, so a policy is compared with the deployed one of its pattern."""
-    for policies, earlier in zip(
-        list_safe_policies(vhost), (deployed.shared, deployed.operator), strict=True
-    ):
-        for policy in policies.values():
-            for kind in QUEUE_TYPES_BY_APPLY_TO[policy.apply_to] if policy.origin else ():
-                before = _find_keys(earlier, policy.pattern, kind)
-                after = _find_keys({"": policy}, policy.pattern, kind)
-                for effect in _list_effects(kind, before, after):
-                    if effect.is_loss:
-                        yield effect, str(policy.origin)
+    """Applications' queues are not known, so the policies of one pattern are compared.
+
+    Any operator policy with `drop-head` may apply to the same queues, and its overflow wins.
+    """
+    policies, operators = list_safe_policies(vhost)
+    before, after = (
+        {"overflow": "drop-head"}
+        if any(one.definition.get("overflow") == "drop-head" for one in side.values())
+        else {}
+        for side in (deployed.operator, operators)
+    )
+    for earlier, later in ((deployed.shared, policies), (deployed.operator, operators)):
+        names = {
+            one.pattern: name_origin(name)
+            for side in (earlier, later)
+            for name, one in side.items()
+            if not name.startswith("warren.") and one.priority != DEFAULT_PRIORITY
+        }
+        for (pattern, name), kind in product(names.items(), QUEUE_TYPES):
+            was, now = (
+                merge_arguments(kind, {**_find_keys(side, pattern, kind), **overflow}, {})
+                for side, overflow in ((earlier, before), (later, after))
+            )
+            yield from ((one, name) for one in _list_effects(kind, was, now) if one.is_loss)
 
 
 def _find_keys(policies: Policies, pattern: str, kind: str) -> Keys:
-    """Returns what the first policy with this very pattern gives a queue without arguments."""
+    """Returns the keys of the first policy with this very pattern."""
     fitting = [
         policy
         for policy in policies.values()
@@ -133,7 +149,7 @@ def _find_keys(policies: Policies, pattern: str, kind: str) -> Keys:
         and not list_unsupported_keys(policy.definition, kind)
     ]
     first = max(fitting, key=lambda policy: policy.priority, default=None)
-    return merge_arguments(kind, first.definition, {}) if first else {}
+    return first.definition if first else {}
 
 
 def _list_effects(kind: str, before: Keys, after: Keys) -> Iterator[_Effect]:
@@ -149,6 +165,8 @@ def _list_effects(kind: str, before: Keys, after: Keys) -> Iterator[_Effect]:
         # `switch_from/3` of `rabbit_fifo`.
         text = "dead letters that still wait for a route are dropped"
         yield _Effect("at-least-once dead lettering ends", text, is_loss=True)
+    elif "dead-letter-exchange" in before and not has_exchange and "message-ttl" in after:
+        yield _Effect("dead lettering ends", "messages that expire are dropped", is_loss=True)
     for key in _AT_CREATION:
         if key in after and after[key] != before.get(key):
             text = "RabbitMQ reads this key only when it creates a queue"

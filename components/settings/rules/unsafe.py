@@ -36,7 +36,6 @@ _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
 )
 
 _TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = (
-    find_unsafe_declarations,
     find_unnamed_vhosts,
     find_restricted_administrators,
     find_lossy_shovels,
@@ -47,10 +46,6 @@ def find_unsafe(settings: Settings) -> Iterator[Finding]:
     """Yields the unsafe declarations of a stack, by their paths in a stack file."""
     for rule in _RULES:
         yield from rule(settings)
-    yield from find_unsafe_topology(settings.topology)
-
-
-def find_unsafe_topology(topology: Topology) -> Iterator[Finding]:
-    """Yields those that concern the topology alone. Their paths begin with `topology` too."""
-    for rule in _TOPOLOGY_RULES:
-        yield from rule(topology)
+    yield from find_unsafe_declarations(settings.topology, settings.regions)
+    for topology_rule in _TOPOLOGY_RULES:
+        yield from topology_rule(settings.topology)

@@ -49,7 +49,7 @@ def _list_vhosts_with_users_policies(live: _Document) -> set[str]:
     operators = [
         one for one in live.get("parameters") or () if one["component"] == "operator_policy"
     ]
-    own = ("warren.", "warren-default")
+    own = ("warren.", "warren-default", "nsb.warren-default.")
     policies = [one for one in live.get("policies") or () if not one["name"].startswith(own)]
     return {one["vhost"] for one in (*policies, *operators)}
 
@@ -59,9 +59,10 @@ def _describe_difference(wanted: VhostPolicies, found: VhostPolicies, kind: str,
 
     promised, actual = wanted.compute_promise(kind, name), found.compute_definition(kind, name)
     policy = select_policy(found.list_candidates(kind, name), kind, name)
-    operator = select_policy(found.operator, kind, name)
+    operator = select_policy(found.list_operator_candidates(kind, name), kind, name)
+    declared = wanted.list_operator_candidates(kind, name)
     # A declared operator policy sets a bound, and anybody's policy may stay below it.
-    bounds = wanted.operator[operator].definition if operator in wanted.operator else {}
+    bounds = declared[operator].definition if operator in declared else {}
     missing = [
         f"{key} {value}"
         for key, value in promised.items()

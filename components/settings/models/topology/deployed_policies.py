@@ -99,7 +99,7 @@ def build_vhost_policies(vhost: Vhost, link_keys: Mapping[str, Keys]) -> VhostPo
         bounds = operator.definition
         if _merge_sources(queue, keys, bounds) != wanted:  # the queue has its own overflow
             bounds = operator.declared
-            deployed.operator[OWN_POLICY + name] = _define_own_policy(name, bounds)
+            deployed.own_operator[OWN_POLICY + name] = _define_own_policy(name, bounds)
         if (
             queue.policy_keys
             or link_keys.get(name)

@@ -6,7 +6,7 @@ refuses what would lose or misroute messages, and `guards/in_effect.py` warns of
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.topology import Topology, vhost_in_region
@@ -30,12 +30,12 @@ def find_ignored(vhost: Vhost, region: str, broker: Broker | None = None) -> Ite
     yield from find_ignored_routing(vhost, region)
 
 
-def find_unsafe_declarations(topology: Topology) -> Iterator[Finding]:
+def find_unsafe_declarations(topology: Topology, regions: Collection[str]) -> Iterator[Finding]:
     """Yields the findings that would lose or misroute messages, once for each key and cause."""
     for name, vhost in topology.vhosts.items():
-        named = {region for _, item in vhost.list_objects() for region in item.regions or ()}
+        is_regional = any(item.regions for _, item in vhost.list_objects())
         texts: dict[tuple[Loc, str], str] = {}
-        for region in sorted(named) or ["any"]:
+        for region in regions if is_regional else list(regions)[:1]:
             for finding in find_ignored(vhost, region):
                 if finding.is_unsafe:
                     texts.setdefault((finding.loc, finding.cause), finding.text)

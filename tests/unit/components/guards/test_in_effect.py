@@ -15,11 +15,15 @@ from tests.support.vhost_programs import (
     define_ring,
     write_program,
 )
-from tests.unit.components.guards.updates import deploy
+from tests.unit.components.guards.updates import Update, deploy
 from warren import testing
 from warren.components.settings import parse
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.settings.rules.stricter_limits import list_limit_changes
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.state.claims import RefusedError
+from warren.components.topology import LinkDefinitions, build_definitions
 from warren.values import reveal_secrets
 
 in_both_forms = pytest.mark.parametrize("form", FORMS)
@@ -99,7 +103,34 @@ def test_a_policy_that_may_drop_from_applications_queues_needs_accept_loss():
         deploy(write_program("components", first), write_program("components", first | expiring))
 
 
-_PAIR = """
+_CAP = {"cap": define_policy({"max-length": 10**6, "overflow": "drop-head"})}
+_DELAY = {"type": "classic", "message_ttl": "1h"}
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "text"),
+    [
+        ({"policies": {"p": define_policy({"dead-letter-exchange": ""})}}, {}, "lettering ends"),
+        (
+            {"operator_policies": _CAP},
+            {"operator_policies": _CAP, "policies": {"p": define_policy({"max-length": 10})}},
+            "max-length 10 takes effect",
+        ),
+        (
+            {"queues": {"delay": _DELAY | {"dead_letter_exchange": ""}}},
+            {"queues": {"delay": _DELAY}},
+            "dead lettering ends on queue 'delay'",
+        ),
+    ],
+)
+def test_a_loss_by_what_is_removed_or_by_an_operator_policy_is_seen(before, after, text):
+    topology = Topology.model_validate({"vhosts": {"shop": before}, "users": {}})
+    deployed = build_definitions(topology, {}, {}, LinkDefinitions())
+    changes = list_limit_changes("shop", Vhost(**after), deployed, has_outside_logins=True)
+    assert any(change.is_loss and text in change.text for change in changes)
+
+
+_WITH_STANDBY = """
 ca, dr = mq.CertificateAuthority("ca"), mq.Failover({roles})
 east, west = (cluster(name, on(name), authority=ca, failover=dr) for name in ("east", "west"))
 mq.VirtualHost("shop", clusters=[east, west], **{vhost!r})
@@ -108,8 +139,8 @@ mq.VirtualHost("shop", clusters=[east, west], **{vhost!r})
 
 def test_no_new_rule_or_default_stops_or_changes_a_failover():
     vhost = MISROUTED | {"policies": {"all": define_policy({"max-age": "7D", "message-ttl": 1000})}}
-    before = _PAIR.format(roles='primary="east", standby=["west"], epoch=1', vhost=vhost)
-    after = _PAIR.format(
+    before = _WITH_STANDBY.format(roles='primary="east", standby=["west"], epoch=1', vhost=vhost)
+    after = _WITH_STANDBY.format(
         roles='primary="west", standby=["east"], epoch=2, lost=["east"]', vhost=vhost
     )
     deployed = deploy(before.replace(repr(vhost), "{}"))
@@ -118,6 +149,28 @@ def test_no_new_rule_or_default_stops_or_changes_a_failover():
     failover = deployed.prepare_next().run(after)
     assert "The next update will be refused" in str(failover.warnings)
     assert failover.read_document("shop-west")["bindings"] == []
+
+
+EXPIRING = change_queues(parked={"message_ttl": "1s"}, new={"max_length": 5})
+
+
+def test_a_failover_that_has_to_apply_definitions_holds_the_limits_that_would_drop():
+    first = _WITH_STANDBY.format(roles='primary="east", standby=["west"], epoch=1', vhost=LIMITED)
+    deployed = Update(failing=("west-topology",)).run(first)
+    roles = 'primary="west", standby=["east"], epoch=2, lost=["east"]'
+    failover = deployed.prepare_next().run(_WITH_STANDBY.format(roles=roles, vhost=EXPIRING))
+    names = {policy["name"] for policy in failover.read_document("shop-west")["policies"]}
+    assert names >= {"warren.queue.new", "warren.queue.work", "warren-default"}
+    assert "warren.queue.parked" not in names
+
+
+def test_a_lost_standby_does_not_turn_the_guard_off():
+    roles = 'primary="east", standby=["west"], epoch=1, hold_changes=False'
+    deployed = deploy(_WITH_STANDBY.format(roles=roles, vhost=LIMITED))
+    with pytest.raises(RefusedError, match="message-ttl 1000"):
+        deployed.prepare_next().run(
+            _WITH_STANDBY.format(roles=f'{roles}, lost=["west"]', vhost=EXPIRING)
+        )
 
 
 def test_a_catch_all_policy_for_each_queue_type_is_accepted():

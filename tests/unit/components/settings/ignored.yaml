@@ -231,6 +231,13 @@
     queues.drops.dead_letter_routing_key: no declared binding of 'dead' takes the key 'nowhere'
   warned: { queues.waits.dead_letter_routing_key: no declared binding of 'dead' }
 
+- name: dead letters have a route in one region only
+  queues: { work: { type: classic, dead_letter_exchange: amq.direct, dead_letter_routing_key: dead }, parked: {} }
+  bindings:
+    - { exchange: amq.direct, queue: parked, routing_key: dead, regions: [east] }
+    - { exchange: amq.direct, queue: parked, routing_key: other }
+  refused: { queues.work.dead_letter_routing_key: no declared binding }
+
 - name: at-least-once as a default for the queues with dead letters
   queues: { work: { dead_letter_exchange: "" }, parked: {} }
   policies: { safe: { pattern: .*, definition: { dead-letter-strategy: at-least-once, overflow: reject-publish } } }

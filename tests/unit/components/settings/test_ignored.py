@@ -10,8 +10,7 @@ from warren.components.settings.models.topology.deployed_policies import compute
 from warren.components.settings.models.topology.routing import find_alternate_exchange
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rabbitmq.document_policies import index_policies
-from warren.components.settings.rules.ignored import find_ignored
-from warren.components.settings.rules.unsafe import find_unsafe_topology
+from warren.components.settings.rules.ignored import find_ignored, find_unsafe_declarations
 from warren.components.settings.validation.model import format_key_path
 from warren.components.topology import LinkDefinitions, build_definitions
 
@@ -33,8 +32,9 @@ def parse_topology(case):
 def test_exactly_the_ignored_keys_are_refused_or_warned_of(case):
     topology = parse_topology(case)
     findings = find_ignored(topology.vhosts["shop"], "east", Broker())
+    unsafe = find_unsafe_declarations(topology, ["east", "west"])
     found = {
-        "refused": {format_key_path(loc[3:]): text for loc, text in find_unsafe_topology(topology)},
+        "refused": {format_key_path(loc[3:]): text for loc, text in unsafe},
         "warned": {format_key_path(x.loc): x.text for x in findings if not x.is_unsafe},
     }
     for kind, texts in found.items():
