@@ -12,7 +12,10 @@ from warren.components.clouds.clusters.host import Host
 from warren.components.clouds.contract import import_cloud_module
 from warren.components.clouds.existing.given import read_storage_class
 from warren.components.clouds.region_base import CloudSite
-from warren.components.rabbitmq.broker.services import read_load_balancer_annotations
+from warren.components.rabbitmq.broker.services import (
+    is_correction_postponed,
+    read_load_balancer_annotations,
+)
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.keywords.validation import ArgumentError, validate_by_model
@@ -186,7 +189,10 @@ class Hosting:
     def _has_unreserved_address(self) -> bool:
         deployed = read_load_balancer_annotations(self._region)
         is_private = has_private_load_balancer(self._given)
-        if deployed is not None and has_private_address(deployed) != is_private:
+        is_kept = is_correction_postponed(
+            self._region, self._given.broker.service, self._given.cloud
+        )
+        if deployed is not None and has_private_address(deployed) != is_private and not is_kept:
             return False  # the Service is replaced
         reserved = (
             urn

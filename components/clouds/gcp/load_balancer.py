@@ -12,6 +12,7 @@ import pulumi
 
 from warren.components.clouds.clusters.addresses import plan_regional_subnets
 from warren.components.clouds.clusters.private_address import check_address_in_subnet
+from warren.components.rabbitmq.broker.services import is_correction_postponed
 from warren.components.settings.models.clouds.gcp import GcpRegion
 from warren.components.settings.models.clouds.gcp.facts import GCP_ADDRESSES, GCP_SUBNETS
 from warren.components.settings.models.clouds.load_balancer import (
@@ -54,6 +55,9 @@ def choose_private_address(region: str, settings: GcpRegion) -> pulumi.Input[str
         or any(key in service.annotations for key in GCP_SUBNETS)
     ):
         return None
+    if is_correction_postponed(region, service, settings.cloud):
+        # A public load balancer can't take a private address.
+        return _read_requested_address(region)
     forwarded = None if GCP_ADDRESSES in service.annotations else _find_forwarded_address(region)
 
     def choose(host: str, cidr: str) -> str | None:
@@ -63,6 +67,11 @@ def choose_private_address(region: str, settings: GcpRegion) -> pulumi.Input[str
         return host if check_address_in_subnet(region, "advertise.host", host, subnet) else None
 
     return apply_inputs(choose, settings.advertise.host, settings.network.cidr)
+
+
+def _read_requested_address(region: str) -> str | None:
+    service = read_broker_part("kubernetes:core/v1:Service", f"{region}-amqps")
+    return read_property(service, "spec", "loadBalancerIP")
 
 
 def _find_forwarded_address(region: str) -> str | None:

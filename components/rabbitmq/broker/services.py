@@ -7,6 +7,7 @@ from collections.abc import Mapping
 import pulumi
 from pulumi_kubernetes import core, meta
 
+from warren.components.hold.outage import get_outage
 from warren.components.rabbitmq.broker.arguments import BrokerArgs
 from warren.components.rabbitmq.broker.names import (
     AGENT_PORT,
@@ -20,6 +21,7 @@ from warren.components.rabbitmq.broker.names import (
 )
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.broker import enabled_protocol_ports as more_ports
+from warren.components.settings.models.broker.service import Service
 from warren.components.settings.models.clouds.load_balancer import (
     choose_internal_annotations,
     has_private_address,
@@ -129,10 +131,23 @@ def create_client_service(
     )
 
 
-def _build_annotations(args: BrokerArgs) -> Mapping[str, str]:
+def is_correction_postponed(name: str, service: Service, cloud: str) -> bool:
+    """Returns whether a region's running load balancer stays public, although warren would make it internal.
+
+    That would replace it, and a failover must not take the address from clients, even if it holds nothing.
+    """
+    kind = service.load_balancer_class
+    return bool(
+        choose_internal_annotations(service.annotations, cloud, kind)
+        and get_outage().may_promote
+        and choose_internal_annotations(read_load_balancer_annotations(name) or {}, cloud, kind)
+    )
+
+
+def _build_annotations(name: str, args: BrokerArgs) -> Mapping[str, str]:
     """Returns the user's annotations, and the cloud's own if those ask for an internal load balancer."""
     service = args.settings.service
-    if service.type != "LoadBalancer":
+    if service.type != "LoadBalancer" or is_correction_postponed(name, service, args.cloud):
         return service.annotations
     return service.annotations | choose_internal_annotations(
         service.annotations, args.cloud, service.load_balancer_class
@@ -149,7 +164,7 @@ def _list_fixed_annotations(name: str, args: BrokerArgs) -> list[str]:
     service = args.settings.service
     if service.type != "LoadBalancer":
         return []
-    wanted = _build_annotations(args)
+    wanted = _build_annotations(name, args)
     deployed = read_load_balancer_annotations(name)
     # Another spelling of the same scheme must not cost the address.
     keeps_scheme = (
@@ -159,6 +174,7 @@ def _list_fixed_annotations(name: str, args: BrokerArgs) -> list[str]:
         and not (
             is_internal_load_balancer(wanted)
             and choose_internal_annotations(deployed, args.cloud, service.load_balancer_class)
+            and not is_correction_postponed(name, service, args.cloud)
         )
     )
     return [
@@ -202,7 +218,7 @@ def create_load_balancer_service(
             annotations={
                 **await_annotations(broker.service.type),
                 **args.service_annotations,
-                **{key: as_input(value) for key, value in _build_annotations(args).items()},
+                **{key: as_input(value) for key, value in _build_annotations(name, args).items()},
             },
         ),
         spec=core.v1.ServiceSpecArgs(

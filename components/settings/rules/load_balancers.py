@@ -43,9 +43,10 @@ def find_unsafe_load_balancers(settings: Settings) -> Iterator[Finding]:
     once warren has made them internal."""
     for name, region in settings.regions.items():
         loc = ("regions", name, "broker", "service", "annotations")
-        if region.broker.service.type == "LoadBalancer":
+        service = region.broker.service
+        if service.type == "LoadBalancer":
             for key, text in find_unclear_annotations(
-                region.broker.service.annotations, region.cloud
+                service.annotations, region.cloud, service.load_balancer_class
             ):
                 yield (*loc, key), text
     for name, peers in _list_connecting_regions(settings):
@@ -61,7 +62,7 @@ def _find_public_name_servers(settings: Settings) -> Iterator[Finding]:
     if not annotations:
         return
     loc = ("naming", "service", "annotations")
-    for key, text in find_unclear_annotations(annotations, "existing"):
+    for key, text in find_unclear_annotations(annotations, "existing", None):
         yield (*loc, key), text
     for name, region in settings.regions.items():
         kind = region.broker.service.load_balancer_class

@@ -7,6 +7,7 @@ links, certificates, records and clients keep working.
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Iterator, Mapping
 
 from warren.components.settings.models.broker.service import Service
@@ -16,6 +17,9 @@ from warren.components.shared.pending import Pending
 
 _PUBLIC = ("", "false", "external", "internet-facing")
 """The values by which the clouds' annotations ask for a public load balancer."""
+
+_NAMING_WORDS = ("name", "subnet", "subnets", "group", "groups", "access")
+"""The last words of real keys that may have `internal` in their name or value, and decide no scheme."""
 
 
 def needs_reserved_address(service: Service) -> bool:
@@ -83,7 +87,7 @@ def has_private_load_balancer(region: RegionBase) -> bool:
 
 
 def find_unclear_annotations(
-    annotations: Mapping[str, str], cloud: str
+    annotations: Mapping[str, str], cloud: str, load_balancer_class: str | None
 ) -> Iterator[tuple[str, str]]:
     """Yields each annotation that may mean `internal` and leaves a load balancer public, with the remedy."""
     lines = {
@@ -91,30 +95,72 @@ def find_unclear_annotations(
         for item in _list_facts()
         for key, values in item.internal.items()
     }
+    own = registry.cloud_facts(cloud).load_balancer
+    chosen = choose_internal_annotations(annotations, cloud, load_balancer_class)
+    is_public = not has_private_address({**annotations, **chosen}) and not any(
+        isinstance(annotations.get(key), Pending) for key in lines
+    )
     for key, value in annotations.items():
         if isinstance(value, Pending):
             continue
         if key not in lines:
-            if similar := _find_similar_key(key, value, list(lines)):
+            similar = _find_similar_key(key, value, list(lines))
+            # Other providers, such as Oracle, have real keys that differ only in their own word.
+            if similar and any(_has_provider_word(key, item) for item in _list_facts()):
+                meant = similar
+            elif is_public and (
+                similar or (_has_provider_word(key, own) and _says_internal(key, value))
+            ):
+                meant = next(iter(own.internal), None)
+            else:
+                meant = None
+            if meant:
                 yield (
                     key,
-                    f"no cloud reads it so, and the load balancer is public; write {lines[similar]}",
+                    f"the cloud does not read it, and the load balancer is public; write {lines[meant]}",
                 )
         elif value.lower() not in _PUBLIC and not is_internal_load_balancer({key: value}):
             yield (
                 key,
                 f"'{value}' leaves the load balancer public; write {lines[key]}, or remove it",
             )
-    own = registry.cloud_facts(cloud).load_balancer
-    keys = (own.internal.keys() & annotations.keys()).difference(own.of_other_controllers)
-    is_read = is_internal_load_balancer({key: annotations[key] for key in keys})
-    if is_internal_load_balancer(annotations) and not is_read:
-        for key in _list_public_keys(annotations, own):
-            yield (
-                key,
-                "asks for a public load balancer, and another annotation for an internal one; remove one "
-                "of them",
-            )
+    for key in dict.fromkeys(_list_overruling_keys(annotations, own, load_balancer_class)):
+        yield (
+            key,
+            "asks for a public load balancer, and another annotation for an internal one; remove one of "
+            "them",
+        )
+
+
+def _list_overruling_keys(
+    annotations: Mapping[str, str], own: registry.LoadBalancerFacts, load_balancer_class: str | None
+) -> Iterator[str]:
+    """Yields the annotations that keep a load balancer public, although another asks for an internal one."""
+
+    def is_read(facts: registry.LoadBalancerFacts) -> bool:
+        keys = (facts.internal.keys() & annotations.keys()).difference(facts.of_other_controllers)
+        return is_internal_load_balancer({key: annotations[key] for key in keys})
+
+    if is_internal_load_balancer(annotations) and not is_read(own):
+        yield from _list_public_keys(annotations, own)
+    for facts in [own] if own.internal else _list_facts():
+        has_other_controller = (
+            load_balancer_class is not None or facts.is_private(annotations) is not None
+        )
+        # Such a controller reads its own annotation first.
+        if has_other_controller and is_read(facts):
+            public = _list_public_keys(annotations, facts)
+            yield from (key for key in public if key in facts.of_other_controllers)
+
+
+def _has_provider_word(key: str, facts: registry.LoadBalancerFacts) -> bool:
+    return any(word in facts.provider_words for word in re.split(r"[./-]", key.lower()))
+
+
+def _says_internal(key: str, value: str) -> bool:
+    if key.rpartition("-")[2].lower() in _NAMING_WORDS or value.lower() in _PUBLIC:
+        return False
+    return "internal" in key.lower() or value.lower() == "internal"
 
 
 def _list_public_keys(
@@ -126,7 +172,7 @@ def _list_public_keys(
 def _find_similar_key(key: str, value: str, known: list[str]) -> str | None:
     """Keys of one cloud share a long prefix, so the last word or the value has to say `internal` too."""
     word = key.rpartition("-")[2].lower()
-    is_value = value.lower() == "internal" and word not in ("name", "subnet", "subnets")
+    is_value = value.lower() == "internal" and word not in _NAMING_WORDS
     is_flag = value.lower() == "true" and difflib.get_close_matches(word, ["internal"], cutoff=0.75)
     similar = difflib.get_close_matches(key, known, n=1, cutoff=0.9) if is_value or is_flag else []
     return next(iter(similar), None)

@@ -47,6 +47,7 @@ class LoadBalancerFacts:
         internal: those that make it internal, with the values that their controller takes; none stands for
             any value but `false`. warren writes the first.
         of_other_controllers: those in `internal` that the cloud's default controller does not read.
+        provider_words: those that tell this cloud's keys from other providers'.
         addresses: those that set its addresses.
         address_sources: those that say where its addresses come from.
         placement: those that move it, while fixed addresses follow it.
@@ -58,6 +59,7 @@ class LoadBalancerFacts:
 
     internal: Mapping[str, Sequence[str]] = field(default_factory=dict[str, Sequence[str]])
     of_other_controllers: Sequence[str] = ()
+    provider_words: Sequence[str] = ()
     addresses: Sequence[str] = ()
     address_sources: Sequence[str] = ()
     placement: Sequence[str] = ()

@@ -16,7 +16,9 @@ from tests.unit.components.clouds.private_stacks import (
 )
 from tests.unit.components.guards import failovers
 from warren import testing
+from warren.components.hold.outage import Outage
 from warren.components.program import build
+from warren.components.rabbitmq.broker import services
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.errors import format_findings
 from warren.components.settings.models.clouds.load_balancer import choose_region_annotations
@@ -25,6 +27,7 @@ from warren.components.settings.rules.unsafe import find_unsafe
 (AWS,), (AZURE,), (GCP,) = (INTERNAL[cloud] for cloud in ("aws", "azure", "gcp"))
 SCHEME = "service.beta.kubernetes.io/aws-load-balancer-scheme"
 TYPE = "service.beta.kubernetes.io/aws-load-balancer-type"
+ORACLE = "service.beta.kubernetes.io/oci-load-balancer-internal"
 FOREIGN = {"aws": INTERNAL["gcp"], "azure": INTERNAL["aws"], "gcp": INTERNAL["azure"]}
 
 
@@ -60,6 +63,12 @@ def test_another_clouds_annotation_does_not_leave_the_load_balancer_public(cloud
         ("azure", {AZURE: "true", GCP: "INTERNAL"}, {}),
         ("azure", {AZURE: "false"}, {}),
         ("azure", {AZURE: "true", f"{AZURE}-subnet": "internal"}, {}),
+        ("existing", {ORACLE: "true"}, {}),
+        ("existing", {ORACLE.replace("oci", "ncloud"): "true"}, {}),
+        ("azure", {AZURE: "true", ORACLE: "true"}, {}),
+        ("azure", {AZURE.replace("internal", "resource-group"): "internal"}, {}),
+        ("aws", {AWS.replace("internal", "additional-resource-tags"): "team=internal"}, {}),
+        ("aws", {AWS: "true", SCHEME: "internet-facing"}, {}),
     ],
 )
 def test_annotation_that_the_cloud_ignores_is_corrected_and_no_other(cloud, given, chosen):
@@ -77,11 +86,26 @@ def test_annotation_that_the_cloud_ignores_is_corrected_and_no_other(cloud, give
         ("azure", {AZURE.replace("internal", "intenal"): "true"}, f'write {AZURE}: "true"'),
         ("aws", {SCHEME: "internal", AWS: "false"}, "remove one of them"),
         ("azure", {AZURE: "false", GCP: "Internal"}, "remove one of them"),
+        ("aws", {AWS: "true", SCHEME: "internet-facing", TYPE: "external"}, "remove one of them"),
+        ("azure", {ORACLE: "true"}, f'write {AZURE}: "true"'),
+        ("azure", {"service.beta.kubernetes.io/azure-internal-load-balancer": "true"}, AZURE),
+        ("azure", {AZURE.replace("load-b", "loadb"): "yes"}, f'write {AZURE}: "true"'),
+        ("aws", {AWS.replace("load-b", "loadb"): "0.0.0.0/0"}, f'write {AWS}: "true"'),
+        ("gcp", {"networking.gke.io/internal-load-balancer": "true"}, f'write {GCP}: "Internal"'),
+        ("gcp", {"networking.gke.io/load-balancer-scheme": "Internal"}, f'write {GCP}: "Internal"'),
     ],
 )
 def test_annotation_whose_meaning_is_not_clear_is_refused(cloud, given, remedy):
     (refusal,) = list_refusals(parse_region(cloud, given))
     assert remedy in refusal
+
+
+@pytest.mark.parametrize("cloud", ["aws", "existing"])
+def test_public_scheme_that_overrules_the_internal_annotation_by_class_is_refused(cloud):
+    given = {AWS: "true", SCHEME: "internet-facing"}
+    settings = parse_region(cloud, given, load_balancer_class="service.k8s.aws/nlb")
+    (refusal,) = list_refusals(settings)
+    assert "remove one of them" in refusal
 
 
 def test_corrected_load_balancer_that_no_link_reaches_is_refused_but_can_be_read():
@@ -109,12 +133,30 @@ def test_running_public_load_balancer_fails_over_and_is_replaced_only_when_asked
     failover = deployed.prepare_next().run(write_program(failovers.LOST, "True"))
     assert "west has opened" in failover.read_summary()
     assert "*" in find_service(failover).ignore_changes
+    unheld = write_program(failovers.LOST | {"hold_changes": False}, "True")
+    failover = deployed.prepare_next().run(unheld)
+    (kept,) = (one for urn, one in failover.outputs.items() if urn.endswith("::west-amqps"))
+    assert kept["metadata"]["annotations"][AZURE] == "True"
+    assert f'metadata.annotations["{AZURE}"]' not in find_service(failover).replace_on_changes
     with pytest.raises(
         SettingsError, match=f'(?s)the running one is public.*write {AZURE}: "true"'
     ):
         deployed.prepare_next().run(write_program(failovers.FIRST, "True"))
     asked = deployed.prepare_next().run(write_program(failovers.FIRST, "true"))
     assert f'metadata.annotations["{AZURE}"]' in find_service(asked).replace_on_changes
+
+
+@pytest.mark.parametrize(("may_promote", "address"), [(True, None), (False, "10.10.223.250")])
+def test_failover_gives_no_private_address_to_a_running_public_load_balancer(
+    monkeypatch, may_promote, address
+):
+    given = {GCP: "INTERNAL"}
+    monkeypatch.setattr(services, "read_load_balancer_annotations", lambda _: given)
+    monkeypatch.setattr(services, "get_outage", lambda: Outage(may_fail_over_unheld=may_promote))
+    stack = testing.run_program(
+        lambda: create_brokers("gcp", "east", service={"annotations": given})
+    )
+    assert stack.find_one("Service", "east-amqps").inputs["spec"].get("loadBalancerIP") == address
 
 
 def test_brokers_with_only_the_provider_of_an_eks_cluster_are_refused_an_ignored_scheme():

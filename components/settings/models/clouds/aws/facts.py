@@ -195,6 +195,7 @@ LOAD_BALANCER = LoadBalancerFacts(
     # The cloud controller accepts any value but `false` (cloud-provider-aws, `EnsureLoadBalancer`).
     internal={AWS_INTERNAL: [], AWS_SCHEME: ["internal"]},
     of_other_controllers=(AWS_SCHEME,),
+    provider_words=("aws",),
     addresses=(f"{_LOAD_BALANCER}-eip-allocations",),
     placement=(AWS_SUBNETS,),
     replacing=tuple(

@@ -128,6 +128,7 @@ AZURE_SUBNET = f"{_AZURE}-load-balancer-internal-subnet"
 LOAD_BALANCER = LoadBalancerFacts(
     # cloud-provider-azure, `requiresInternalLoadBalancer`.
     internal={f"{_AZURE}-load-balancer-internal": ["true"]},
+    provider_words=("azure",),
     addresses=(AZURE_ADDRESS, f"{_AZURE}-pip-name"),
     address_sources=(f"{_AZURE}-load-balancer-resource-group", f"{_AZURE}-pip-prefix-id"),
     replacing=tuple(

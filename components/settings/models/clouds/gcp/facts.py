@@ -115,6 +115,7 @@ LOAD_BALANCER = LoadBalancerFacts(
         GCP_TYPE: ["Internal", "internal"],
         "cloud.google.com/load-balancer-type": ["Internal", "internal"],
     },
+    provider_words=("gke", "google"),
     addresses=(GCP_ADDRESSES,),
     replacing=(
         "cloud.google.com/l4-rbs",
