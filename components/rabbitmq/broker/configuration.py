@@ -160,6 +160,8 @@ def _build_conf_keys(
     if broker.authentication is not None:
         keys |= broker.authentication.build_conf_keys(f"{CONFIG_DIRECTORY}/{_LOGIN_CA}")
         keys |= broker.authentication.build_ldap_tls_keys(settings.additional)
+        if not broker.is_at_least(4, 3):
+            keys |= broker.authentication.build_ldap_verification_keys(settings.additional)
     return keys
 
 

@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from warren.components.settings.models.broker.authentication import find_open_logins
+from warren.components.settings.models.broker.authentication import (
+    find_missing_ldap_ca,
+    find_open_logins,
+)
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.region import ManagementIngress
 from warren.components.settings.models.stack import Settings
@@ -30,7 +33,9 @@ def find_unsafe_logins(settings: Settings) -> Iterator[Finding]:
     """Reports login backends with an unsafe default, in the common settings if they have that default."""
 
     def find(broker: Broker) -> list[Finding]:
-        return list(find_open_logins(broker.authentication, broker.configuration.additional))
+        logins, additional = broker.authentication, broker.configuration.additional
+        missing_ca = () if broker.is_at_least(4, 1) else find_missing_ldap_ca(logins, additional)
+        return [*find_open_logins(logins, additional), *missing_ca]
 
     common = find(settings.broker)
     for name, region in settings.regions.items():

@@ -28,6 +28,7 @@ LDAP_TLS = "auth_ldap.use_ssl"
 HTTP_METHOD = "auth_http.http_method"
 _STARTTLS = "auth_ldap.use_starttls"
 _LDAP_PORT = "auth_ldap.port"
+_LDAP_OPTIONS = "auth_ldap.ssl_options."
 
 _CA = {
     "ldap": {"auth_ldap.ssl_options.cacertfile": "", "auth_ldap.ssl_options.verify": "verify_peer"},
@@ -75,7 +76,7 @@ def find_open_logins(
             "account in, write '{constant, true}'",
         )
     keys = {*additional, *(logins.build_ldap_tls_keys(additional) if logins else ())}
-    if "ldap" in names and keys.isdisjoint((LDAP_TLS, _STARTTLS)):
+    if "ldap" in names and LDAP_TLS not in keys and not _is_on(_STARTTLS, additional):
         yield (
             (*loc, LDAP_TLS),
             f"missing, so brokers would send passwords to the directory without TLS. Write {LDAP_TLS}: true "
@@ -88,6 +89,26 @@ def find_open_logins(
             "missing, so brokers would send passwords in the URL, which servers and proxies log. Write "
             f"{HTTP_METHOD}: post, or get if your server takes nothing else",
         )
+
+
+def find_missing_ldap_ca(
+    logins: Authentication | None, additional: Mapping[str, object]
+) -> Iterator[Finding]:
+    """Reports LDAP by TLS without a CA. It is for series before 4.1, which do not load the image's CAs
+    (`rabbit_ssl_options:fix_client/1`)."""
+    if logins is None or logins.ca is not None or not logins.has_ldap_tls(additional):
+        return
+    is_unverified = additional.get(f"{_LDAP_OPTIONS}verify") == "verify_none"
+    if not is_unverified and f"{_LDAP_OPTIONS}cacertfile" not in additional:
+        yield (
+            ("authentication", "ca"),
+            "missing, and RabbitMQ before 4.1 does not verify the directory with the image's CAs, so every "
+            "login by LDAP would fail; write the certificate (PEM) of the directory's CA here",
+        )
+
+
+def _is_on(key: str, keys: Mapping[str, object]) -> bool:
+    return str(keys.get(key)).lower() == "true"
 
 
 def _list_asked_backends(
@@ -157,17 +178,34 @@ class Authentication(Model):
         return conf_keys
 
     def build_ldap_tls_keys(self, additional: Mapping[str, object]) -> Mapping[str, str]:
-        """Returns the keys that turn LDAP's TLS on, if the server's port is one of LDAPS and no key decides.
+        """Returns the missing keys of LDAPS, if the server's port is one of it and no key decides against it.
 
         Erlang verifies the server's certificate by default, with the image's CAs unless `ca` is given.
         """
-        if "ldap" not in self.backends or LDAP_TLS in additional or _STARTTLS in additional:
+        is_off = LDAP_TLS in additional and not _is_on(LDAP_TLS, additional)
+        if "ldap" not in self.backends or is_off or _is_on(_STARTTLS, additional):
             return {}
+        tls = {} if LDAP_TLS in additional else {LDAP_TLS: "true"}
         if _LDAP_PORT in additional:
             # 3269 is that of Active Directory's global catalog.
-            return {LDAP_TLS: "true"} if str(additional[_LDAP_PORT]) in ("636", "3269") else {}
+            return tls if str(additional[_LDAP_PORT]) in ("636", "3269") else {}
         has_only_ldaps = 636 in self.ports and 389 not in self.ports
-        return {LDAP_TLS: "true", _LDAP_PORT: "636"} if has_only_ldaps else {}
+        return {**tls, _LDAP_PORT: "636"} if has_only_ldaps else {}
+
+    def has_ldap_tls(self, additional: Mapping[str, object]) -> bool:
+        """Returns whether brokers connect to the directory by LDAPS or STARTTLS."""
+        keys = {**additional, **self.build_ldap_tls_keys(additional)}
+        return "ldap" in self.backends and (_is_on(LDAP_TLS, keys) or _is_on(_STARTTLS, keys))
+
+    def build_ldap_verification_keys(self, additional: Mapping[str, object]) -> Mapping[str, str]:
+        """Returns a TLS option if there is none. Without one, RabbitMQ 4.1 and early 4.2 do not load the
+        image's CAs (`rabbit_auth_backend_ldap:ssl_conf/0`)."""
+        has_options = self.ca is not None or any(
+            key.startswith(_LDAP_OPTIONS) for key in additional
+        )
+        if has_options or not self.has_ldap_tls(additional):
+            return {}
+        return {f"{_LDAP_OPTIONS}verify": "verify_peer"}
 
     def find_errors(self) -> Iterator[Finding]:
         for key in ("backends", "secrets"):

@@ -18,6 +18,7 @@ from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.releases import load_releases
+from warren.components.settings.rules.restrictions import find_unsafe_logins
 from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.values import parse_major_minor
 
@@ -93,6 +94,7 @@ def built(config: dict[str, str]) -> Recording:
         (LDAP, GROUP | {"auth_ldap.port": 389}, "auth_ldap.use_ssl"),
         (LDAP | {"ports": [389]}, GROUP | {"auth_ldap.use_ssl": False}, None),
         (LDAP | {"ports": [389]}, GROUP | {"auth_ldap.use_starttls": True}, None),
+        (LDAP | {"ports": [389]}, GROUP | {"auth_ldap.use_starttls": False}, "auth_ldap.use_ssl"),
         (None, {"http_dispatch.auth_backends.1": "ldap", "auth_ldap.use_ssl": True}, QUERY),
         (None, {"http_dispatch.auth_backends.1.authn": "ldap"}, "auth_ldap.use_ssl"),
         (LDAP | {"backends": ["http"]}, {}, "auth_http.http_method"),
@@ -121,6 +123,11 @@ def test_cluster_with_ldap_and_no_group_is_refused_with_the_line_to_write() -> N
         ({}, {"use_ssl = true", "port = 636"}),
         ({"auth_ldap.port": 3269}, {"use_ssl = true", "port = 3269"}),
         ({"auth_ldap.use_ssl": False}, {"use_ssl = false"}),
+        ({"auth_ldap.use_ssl": True}, {"use_ssl = true", "port = 636"}),
+        (
+            {"auth_ldap.use_starttls": False},
+            {"use_starttls = false", "use_ssl = true", "port = 636"},
+        ),
         ({"auth_ldap.use_starttls": True}, {"use_starttls = true"}),
     ],
 )
@@ -132,6 +139,34 @@ def test_ldap_uses_tls_on_its_port_unless_a_key_decides(
     )
     text = render_config_files(broker, BrokerNames("rabbitmq"), "c")["rabbitmq.conf"]
     assert set(re.findall(r"auth_ldap\.(.*)", text)) == expected
+
+
+@pytest.mark.parametrize(
+    ("version", "ca", "additional", "is_refused"),
+    [
+        ("4.0", None, {}, True),
+        ("4.0", None, {"auth_ldap.use_starttls": True}, True),
+        ("4.0", None, {"auth_ldap.use_ssl": False}, False),
+        ("4.0", None, {"auth_ldap.ssl_options.verify": "verify_none"}, False),
+        ("4.0", CA, {}, False),
+        ("4.1", None, {}, False),
+    ],
+    ids=lambda value: "ca" if value is CA else None,
+)
+def test_series_that_ignores_the_images_cas_is_refused_tls_without_a_ca(
+    version: str, ca: str | None, additional: dict[str, Any], is_refused: bool
+) -> None:
+    values = stack(ca=ca)
+    values["broker"] |= {"image": f"rabbitmq:{version}", "version": version}
+    values["broker"]["configuration"]["additional"] = GROUP | additional
+    paths = [loc for loc, _ in find_unsafe_logins(parse(values, "dev"))]
+    assert paths == ([("broker", "authentication", "ca")] if is_refused else [])
+
+
+def test_series_that_needs_a_tls_option_to_use_the_images_cas_gets_one() -> None:
+    old = {"image": "rabbitmq:4.1", "version": "4.1", "authentication": LDAP | {"ca": None}}
+    files = render_config_files(Broker.model_validate(old), BrokerNames("rabbitmq"), "c")
+    assert "auth_ldap.ssl_options.verify = verify_peer" in files["rabbitmq.conf"]
 
 
 def test_series_without_keys_for_queries_gets_the_group_in_advanced_config() -> None:
