@@ -9,7 +9,7 @@ from warren.components.settings.models.topology.name_selection import (
     build_selection_pattern,
     list_application_patterns,
 )
-from warren.components.settings.rabbitmq.names import build_name_pattern
+from warren.components.settings.rabbitmq.names import build_name_pattern, build_names_pattern
 from warren.components.settings.rabbitmq.patterns import find_pattern_error, may_match_pattern
 from warren.components.shared.json_types import Definition
 
@@ -45,9 +45,12 @@ def _build_read_pattern(rights: Sequence[LinkPermission], stack: LinkContext) ->
     excluded = list_application_patterns(stack.topology, rights[0].vhost, stack.brokers)
 
     def select(selector: str, some: Sequence[str]) -> str:
-        is_too_wide = any(may_match_pattern(selector, name) for name in others)
-        stable = None if is_too_wide else build_selection_pattern(some, excluded, selector)
-        return stable or build_name_pattern(some)
+        unlinked = {name for name in others if may_match_pattern(selector, name)}
+        # Queues are added more often than exchanges, so only exchanges are listed as exceptions.
+        if not unlinked.isdisjoint(vhost.queues):
+            return build_name_pattern(some)
+        exceptions = [*excluded, build_names_pattern(unlinked)] if unlinked else excluded
+        return build_selection_pattern(some, exceptions, selector) or build_name_pattern(some)
 
     pattern = _join_patterns([*fixed, *(select(*item) for item in selected)])
     if find_pattern_error(pattern) is None:

@@ -62,7 +62,7 @@ def _define_role_rights(
                 # Only a failover gets here: `find_overlong_roles` refuses every other update.
                 names = list_role_names(topology, vhost, user.role)
                 pattern = f"^({build_selection_pattern(names, [])})$"
-            return rights | {"write" if user.role == "producer" else "read": pattern}
+            return {**rights, "write" if user.role == "producer" else "read": pattern}
         case "monitoring" | "application":
             return rights
         case _:

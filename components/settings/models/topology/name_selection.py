@@ -2,7 +2,7 @@
 
 Since 4.3.9, RabbitMQ closes a user's connections at any change of its permission
 (`rabbit_auth_backend_internal:close_connections_on_change/4`), and a list of names soon exceeds the length of
-a pattern. So a pattern says what a declared name is not: reserved, or one that an application may declare.
+a pattern. So a pattern says what a declared name is not: reserved, or one of an application.
 """
 
 from __future__ import annotations
@@ -26,6 +26,12 @@ _ANY_NAME = "Any name"
 
 _BACK_REFERENCE = re.compile(r"\\[1-9]")
 
+_LEADING_FLAGS = re.compile(r"\(\?([ims]+)\)")
+
+_NAME = r"(?:[\w-]|\\[.-]|\[[.]\])+"
+_PLAIN_LIST = re.compile(rf"\^(?:({_NAME})|\(({_NAME}(?:\|{_NAME})*)\))\$")
+"""A pattern such as `^orders$` or `^(orders|mail[.]later)$`."""
+
 
 def list_application_patterns(
     topology: Topology, vhost: str, brokers: Collection[Broker]
@@ -39,6 +45,35 @@ def list_application_patterns(
         return [".*"]
     rights = (user.permissions.get(vhost) for user in topology.users.values())
     return sorted({right.configure for right in rights if right} - {NOTHING, ""})
+
+
+def _list_used_patterns(topology: Topology, vhost: str, role: str) -> list[str]:
+    """Returns the patterns of what applications may read, or for a `producer` write.
+
+    Their objects outlast the right to declare them. A pattern of all names tells none of them apart, and one
+    that only lists the role's own names excludes nothing.
+    """
+    declared = set(list_role_names(topology, vhost, role))
+    rights = (user.permissions.get(vhost) for user in topology.users.values())
+    patterns = {right.read if role == "consumer" else right.write for right in rights if right}
+    return sorted(
+        pattern
+        for pattern in patterns - {NOTHING, ""}
+        if not may_match_pattern(pattern, _ANY_NAME) and not _lists_only(pattern, declared)
+    )
+
+
+def _lists_only(pattern: str, names: set[str]) -> bool:
+    plain = _PLAIN_LIST.fullmatch(pattern)
+    if plain is None:
+        return False
+    return names.issuperset(re.sub(r"[][\\]", "", plain[1] or plain[2]).split("|"))
+
+
+def _scope_flags(pattern: str) -> str:
+    """Returns `(?i:X)` for `(?i)X`, which is valid only at the start of a whole pattern."""
+    flags = _LEADING_FLAGS.match(pattern)
+    return f"(?{flags[1]}:{_scope_flags(pattern[flags.end() :])})" if flags else pattern
 
 
 def build_selection_pattern(
@@ -61,9 +96,9 @@ def build_selection_pattern(
         return None
     pattern = f"(?!{_RESERVED})"
     if excluded:
-        pattern += f"(?!.*(?:{'|'.join(excluded)}))"
+        pattern += f"(?!.*(?:{'|'.join(map(_scope_flags, excluded))}))"
     if selector is not None:
-        pattern += f"(?=.*(?:{selector}))"
+        pattern += f"(?=.*(?:{_scope_flags(selector)}))"
     listed = [name for name in names if _may_match_any([f"^({_RESERVED})", *excluded], name)]
     pattern += f".+|{build_name_pattern(listed)}" if listed else ".+"
     return pattern if find_pattern_error(f"^({pattern})$") is None else None
@@ -92,6 +127,7 @@ def build_role_pattern(
     """
     names = list_role_names(topology, vhost, role)
     excluded = list_application_patterns(topology, vhost, brokers)
+    excluded += [one for one in _list_used_patterns(topology, vhost, role) if one not in excluded]
     if role == "producer" and any(STREAM in enabled_protocols(broker) for broker in brokers):
         queues = topology.vhosts[vhost].queues
         if streams := [name for name, queue in queues.items() if queue.type == "stream"]:

@@ -83,10 +83,10 @@ def test_the_rule_is_met_by_some_stacks_and_others_are_refused() -> None:
         assert list_refused_paths(settings) == refused
 
 
-def define_rights(kind, pattern, exchanges=("events.a",), queues=("work.a",), users=None):
-    """Returns the permission of the user of one link from a to b."""
+def define_rights(kind, pattern, exchanges=("events.a",), queues=("work.a",), users=None, more=()):
+    """Returns the permission of the user of one link from a to b, and of `more` links."""
     key = "exchanges" if kind == "federation" else "queues"
-    links = [{"kind": kind, "from": "a", "to": "b", "vhost": "v", key: pattern}]
+    links = [{"kind": kind, "from": "a", "to": "b", "vhost": "v", key: pattern}, *more]
     vhost = {
         "exchanges": {name: {} for name in exchanges},
         "queues": {name: {"delivery_limit": -1} for name in queues},
@@ -100,7 +100,8 @@ def define_rights(kind, pattern, exchanges=("events.a",), queues=("work.a",), us
 
 
 @pytest.mark.parametrize(
-    ("kind", "pattern"), [("federation", "^events[.]"), ("queue-federation", ".*")]
+    ("kind", "pattern"),
+    [("federation", "^events[.]"), ("federation", "(?i)^EVENTS[.]"), ("queue-federation", ".*")],
 )
 def test_an_added_queue_or_exchange_leaves_the_permission_as_it_is(kind, pattern):
     grown = define_rights(kind, pattern, ["events.a", "events.b", "other"], ["work.a", "work.b"])
@@ -112,6 +113,17 @@ def test_a_link_of_all_exchanges_reads_no_queue_and_ignores_an_added_one():
     grown = define_rights("federation", ".*", queues=["work.a", "work.b"])
     assert grown == define_rights("federation", ".*")
     assert not re.search(grown["read"], "work.b")
+
+
+def test_an_unlinked_exchange_does_not_make_a_queue_federation_list_its_queues():
+    more = [{"from": "a", "to": "b", "vhost": "v", "exchanges": "^events$"}]
+    first, grown = (
+        define_rights("queue-federation", "^orders", ["events", "orders"], queues, more=more)
+        for queues in (["orders.a"], ["orders.a", "orders.b"])
+    )
+    assert grown == first
+    assert re.search(grown["read"], "orders.b")
+    assert not re.search(grown["read"], "orders")
 
 
 def test_a_link_reads_no_queue_that_an_application_may_declare():

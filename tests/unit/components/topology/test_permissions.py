@@ -16,12 +16,18 @@ MANY = [hashlib.sha256(bytes([number])).hexdigest()[:16] for number in range(200
 OUTSIDE = {"backends": ["oauth2"], "servers": ["192.0.2.0/24"], "ports": [443]}
 
 
-def define_patterns(names, configure=(), brokers=(), **more):
-    """Returns what a consumer reads and a producer writes in a vhost with these queues and exchanges."""
+def define_patterns(names, configure=(), brokers=(), used=(), **more):
+    """Returns what a consumer reads and a producer writes in a vhost with these queues and exchanges.
+
+    `configure` has the patterns of applications that declare, `used` of those that only read and write.
+    """
     objects = {name: {} for name in names}
+    rights = [{"configure": one} for one in configure] + [
+        {"read": one, "write": one} for one in used
+    ]
     users = {role: {"role": role} for role in ("consumer", "producer")} | {
-        f"app{number}": {"role": "application", "permissions": {"v": {"configure": pattern}}}
-        for number, pattern in enumerate(configure)
+        f"app{number}": {"role": "application", "permissions": {"v": right}}
+        for number, right in enumerate(rights)
     }
     vhost = {"queues": objects | more, "exchanges": objects}
     topology = Topology.model_validate({"vhosts": {"v": vhost}, "users": users})
@@ -33,7 +39,9 @@ def define_patterns(names, configure=(), brokers=(), **more):
     return consumer["read"], producer["write"]
 
 
-@pytest.mark.parametrize("configure", [[], ["^mqtt-subscription-", "[.]reply$"]])
+@pytest.mark.parametrize(
+    "configure", [[], ["^mqtt-subscription-", "[.]reply$"], ["(?i)^billing[.]"]]
+)
 def test_added_queues_and_exchanges_change_no_pattern(configure):
     assert define_patterns([], configure) == define_patterns(MANY, configure)
 
@@ -42,6 +50,18 @@ def test_many_queues_do_not_open_those_of_an_application():
     for pattern in define_patterns(MANY, ["^billing[.]"]):
         assert all(matches_pattern(pattern, name) for name in MANY)
         assert not matches_pattern(pattern, "billing.invoices")
+
+
+def test_taking_configure_from_an_application_does_not_open_its_names():
+    for pattern in define_patterns(["work", "billing.shared"], used=["^billing[.]"]):
+        assert matches_pattern(pattern, "work")
+        assert matches_pattern(pattern, "billing.shared")
+        assert not matches_pattern(pattern, "billing.cards")
+
+
+@pytest.mark.parametrize("used", [".*", "^work$", r"^(work|orders\.mail)$", "^orders[.]mail$"])
+def test_an_application_of_all_names_or_of_declared_ones_changes_no_pattern(used):
+    assert define_patterns(["work", "orders.mail"], used=[used]) == define_patterns([])
 
 
 def test_a_failover_with_an_overlong_list_still_gets_a_pattern_that_rabbitmq_accepts():
