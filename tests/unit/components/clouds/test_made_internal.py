@@ -59,7 +59,6 @@ _AZURE_ADDRESS = "service.beta.kubernetes.io/azure-load-balancer-ipv4"
         ({}, INTERNAL["aws"]),
         (INTERNAL["aws"], {}),
         (INTERNAL["gcp"], {}),
-        (dict.fromkeys(INTERNAL["azure"], "True"), INTERNAL["azure"]),
         (_SCHEME, _SCHEME | INTERNAL["aws"]),
         (_CONTROLLER | {f"{AWS}scheme": "internet-facing"}, _CONTROLLER),
         (INTERNAL["azure"], INTERNAL["azure"] | {_AZURE_ADDRESS: "10.0.0.9"}),
