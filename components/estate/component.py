@@ -9,6 +9,7 @@ from typing import Any, ClassVar, Unpack
 
 import pulumi
 
+from warren.components.estate.named_sources import keep_named_sources
 from warren.components.estate.resources import EstateResources
 from warren.components.failover.failover import Failover
 from warren.components.guards import Owner, guard_component
@@ -148,12 +149,13 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         check_stack_topology(args.context, args.settings, declared_by)
         refuse_large(args.context, args.settings)
 
-        self._args = args
-        get_declarations().add_settings(args.settings, args.context.prefix)
         owner = Owner("Estate", name, args.authority)
         opts = identity.extend_options(opts)
         with guard_component(owner, args.context, args.settings, opts) as guarded:
             refuse_unsafe_stack(args.settings, args.context, name if declared_by else None)
+            args = replace(args, settings=keep_named_sources(args.context, args.settings))
+            self._args = args
+            get_declarations().add_settings(args.settings, args.context.prefix)
             # The policies read a stack file's key from the config.
             is_marked = args.settings.production and declared_by
             super().__init__(ESTATE, name, {"production": True} if is_marked else None, guarded)

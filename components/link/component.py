@@ -36,6 +36,7 @@ from warren.components.link.external_arguments import (
     list_broker_warnings,
     parse_external_link,
 )
+from warren.components.link.sources import may_imply_primary
 from warren.components.link.vhost_links import get_vhost_links
 from warren.components.link_definitions.external_login import ExternalLogin
 from warren.components.rabbitmq_cluster import RabbitMQCluster
@@ -156,13 +157,16 @@ class Link(pulumi.ComponentResource):
             return []
         if isinstance(source, FailoverGroup) or not has_standby(source, target):
             return []
+        links: list[LinkBase] = []
         if group := find_failover(source, target, self._vhost):
             # The second parse reports what is wrong with the arguments.
             with suppress(SettingsError):
                 links = self._parse_arguments(name, parser, arguments, find_roles(group, target))
-                if links[0].primary_end:
-                    self._source = group
-                    return links
+        if group and links and links[0].primary_end:
+            if not may_imply_primary(name, source.region, links, parser):
+                return []
+            self._source = group
+            return links
         self._parse_arguments(
             name, parser, {**arguments, "follow_primary": False}, self._vhost.roles
         )

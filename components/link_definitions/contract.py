@@ -90,6 +90,10 @@ class LinkContext:
     linked_queues: Mapping[str, Sequence[str]] = field(default_factory=dict)
     brokers: Sequence[Broker] = ()
 
+    def choose_backlog_bytes(self, link: LinkBase) -> int:
+        """Returns the default limit of a link's backlog, which has to fit into whichever source is open."""
+        return min(self.max_backlog_bytes[region] for region in link.sources)
+
     def link_user(self, link: LinkBase) -> str:
         """Returns the user of a link in its upstream region, and its certificate's common name."""
         user = link_user_name(link.pair, self.generations.get(link.to, 1))

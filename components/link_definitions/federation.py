@@ -239,7 +239,7 @@ def _build_permission(link: FederationLink, stack: LinkContext) -> LinkPermissio
 def _define_backlog_policy(link: FederationLink, stack: LinkContext) -> Definition:
     """Limits the messages that wait for an unreachable region, whatever its link declares."""
     limits = build_backlog_limits(
-        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_], link.overflow
+        link.max_backlog, link.message_ttl, stack.choose_backlog_bytes(link), link.overflow
     )
     # A disconnected link returns all its unacknowledged messages, and a quorum queue's default limit is 20.
     limits["delivery-limit"] = -1

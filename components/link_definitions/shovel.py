@@ -132,6 +132,6 @@ def _define_link_shovel(link: ShovelLink, stack: LinkContext) -> Definition:
 def _define_backlog_policy(link: ShovelLink, stack: LinkContext) -> Definition:
     queue = link.outbound_queue
     limits = build_backlog_limits(
-        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_], link.overflow
+        link.max_backlog, link.message_ttl, stack.choose_backlog_bytes(link), link.overflow
     )
     return define_queue_policy(link.vhost, queue, re.escape(queue), limits, BACKLOG_PRIORITY)

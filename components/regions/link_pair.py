@@ -55,6 +55,38 @@ from warren.components.topology.owned import (
 _SECTIONS = ("users", "permissions", "exchanges", "queues", "bindings", "parameters", "policies")
 
 
+def _name_owner(link: LinkBase) -> OwnerName:
+    own_name = [link.name_] if isinstance(link, ShovelLink) else []
+    return OwnerName(link.kind, [link.vhost, link.pair, *own_name])
+
+
+def list_own_prefixes(name: str, link: LinkBase) -> dict[str, str]:
+    """Returns what the names of a pair's resources begin with, by the end that follows the primary."""
+    return {"": name, "from": f"{name}.{link.from_}", "to": f"{name}.{link.to}"}
+
+
+def list_deployed_prefixes(link: LinkBase) -> set[str]:
+    """Returns the names of a pair's resources in the state, without the target's name at their end."""
+    state = read_state_once()
+    object_name = _name_owner(link).object_name
+    return {
+        Urn.parse(urn).name.removesuffix(f"-{link.to}")
+        for urn, outputs in (state.outputs if state else {}).items()
+        if read_property(outputs, "metadata", "name") == object_name
+    }
+
+
+def _share_disk(source: RegionResources) -> int:
+    """Returns the default size of a backlog in a cluster, in bytes."""
+    settings, added = source.settings, source.additions
+    vhosts = {**settings.topology.vhosts, **added.vhosts}
+    return default_backlog_bytes(
+        {source.region: settings.regions[source.region]},
+        [*settings.links, *added.outgoing],
+        settings.topology.model_copy(update={"vhosts": vhosts}),
+    )[source.region]
+
+
 class LinkPair:
     """A link from one cluster to another: its certificate, user, permissions and network rule.
 
@@ -79,8 +111,8 @@ class LinkPair:
         self._link = link
         self.source = clusters[link.from_]
         self.target = clusters[link.to]
-        own_name = [link.name_] if isinstance(link, ShovelLink) else []
-        self._owner = OwnerName(link.kind, [link.vhost, link.pair, *own_name])
+        self._sources = [clusters[name] for name in link.sources]
+        self._owner = _name_owner(link)
         self._stack = LinkContext(
             topology,
             upstreams={},
@@ -132,7 +164,9 @@ class LinkPair:
         name = self._choose_name(name)
         self.source.additions.outgoing.append(self._link)
         # The SDK calls this once the program ends or waits, so the links that come later count too.
-        self._sizes = pulumi.Output.from_input(None).apply(lambda _: self._share_disk())
+        self._sizes = pulumi.Output.from_input(None).apply(
+            lambda _: {one.region: _share_disk(one) for one in self._sources}
+        )
         if self.source.is_left_out or self.target.is_left_out:
             get_held_changes().add_resource(
                 ResourceKey((OWNED_DEFINITIONS, SECRET), f"{name}-{self.target.region}")
@@ -145,16 +179,6 @@ class LinkPair:
         for end in (self.source, self.target):
             end.additions.jobs += [sending.job, receiving.job]
 
-    def _share_disk(self) -> Mapping[str, int]:
-        """Returns the default size of a backlog, of which all links from the source have the same."""
-        settings, added = self.source.settings, self.source.additions
-        vhosts = {**settings.topology.vhosts, **added.vhosts}
-        return default_backlog_bytes(
-            {self.source.region: settings.regions[self.source.region]},
-            [*settings.links, *added.outgoing],
-            settings.topology.model_copy(update={"vhosts": vhosts}),
-        )
-
     def _choose_name(self, name: str) -> str:
         """Returns what the resources' names begin with.
 
@@ -162,13 +186,7 @@ class LinkPair:
         Otherwise the deletion of the former ones would remove what the new ones have declared.
         """
         link = self._link
-        state = read_state_once()
-        deployed = {
-            Urn.parse(urn).name.removesuffix(f"-{link.to}")
-            for urn, outputs in (state.outputs if state else {}).items()
-            if read_property(outputs, "metadata", "name") == self._owner.object_name
-        }
-        by_end = {"": name, "from": f"{name}.{link.from_}", "to": f"{name}.{link.to}"}
+        deployed, by_end = list_deployed_prefixes(link), list_own_prefixes(name, link)
         return next(
             (prefix for prefix in by_end.values() if prefix in deployed), by_end[link.primary_end]
         )

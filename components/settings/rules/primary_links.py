@@ -46,8 +46,7 @@ def imply_primary(settings: Settings) -> Settings:
     if not any(means_primary(settings, link) for link in settings.links):
         return settings
     links = [
-        link.model_copy(update={"from_": PRIMARY}) if means_primary(settings, link) else link
-        for link in settings.links
+        link.imply_primary() if means_primary(settings, link) else link for link in settings.links
     ]
     return settings.model_copy(update={"links": links})
 

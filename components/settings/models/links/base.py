@@ -99,6 +99,7 @@ class LinkBase(Model):
     _number: int | None = PrivateAttr(default=None)
     _primary_end: Literal["", "from", "to"] = PrivateAttr(default="")
     _primaries: tuple[str, ...] = PrivateAttr(default=())
+    _named_source: str = PrivateAttr(default="")
 
     def find_errors(self) -> Iterator[Finding]:
         if self.from_ == self.to:
@@ -121,6 +122,23 @@ class LinkBase(Model):
     def get_number(self, default: int) -> int:
         """Returns its index in the stack's `links`, if it was declared there."""
         return default if self._number is None else self._number
+
+    def imply_primary(self) -> Self:
+        """Returns a copy from `primary`, which remembers the region that was written."""
+        made = self.model_copy(update={"from_": PRIMARY})
+        made._named_source = self.from_
+        return made
+
+    def stop_following(self) -> Self:
+        """Returns one possible primary's link as it is with `follow_primary: false`."""
+        made = self.model_copy(update={"follow_primary": False})
+        made._primary_end, made._primaries, made._named_source = "", (), ""
+        return made
+
+    @property
+    def named_source(self) -> str:
+        """The region that was written as the source, if it stands for the primary; otherwise empty."""
+        return self._named_source
 
     def resolve_primary(self, number: int, regions: Sequence[str], *, follows: bool) -> list[Self]:
         """Returns a link for each region that `primary` stands for.
@@ -148,6 +166,11 @@ class LinkBase(Model):
     def required_primary(self) -> str | None:
         """The region that has to be the primary for the link to carry messages, if any."""
         return {"from": self.from_, "to": self.to}.get(self._primary_end)
+
+    @property
+    def sources(self) -> tuple[str, ...]:
+        """The regions that take turns in holding its backlog: `from`, or all that can become primary."""
+        return self._primaries if self._primary_end == "from" else (self.from_,)
 
     @property
     def targets(self) -> tuple[str, ...]:

@@ -25,6 +25,19 @@ east, west = estate.regions["east"], estate.regions["west"]
 asia = cluster("asia", on("asia"), authority=estate.authority)
 shop = mq.VirtualHost("own", clusters=[east, west, asia], exchanges=dict(orders={}), users={})
 """
+_LINKED_ESTATE = """
+names = ("east", "west", "asia")
+mq.Estate(
+    "estate",
+    domain="mq.example.com",
+    providers={{name: provider(name) for name in names}},
+    regions={{name: dict(cloud="existing", advertise=dict(host=name + ".test")) for name in names}},
+    broker=dict(service=dict(allowed_sources=SOURCES)),
+    dr=dict(shape="active-passive", replicate="queues", **{roles!r}),
+    topology=dict(vhosts={{"/": dict(exchanges=dict(orders={{}}), queues={{"in": {{}}}})}}),
+    links={links!r},
+)
+"""
 BEFORE = {"primary": "east", "standby": ["west"]}
 FAILOVER = {"primary": "west", "standby": ["east"], "lost": ["east"], "epoch": 2}
 FIXED = ", follow_primary=False"
@@ -69,7 +82,7 @@ def test_a_failover_holds_a_deployed_link_that_would_now_follow():
         )
         for more in ("", FIXED)
     )
-    assert following == {urn: fixed[urn] for urn in select_children(before)}
+    assert following == fixed
 
 
 def test_links_from_both_members_are_refused_except_in_a_failover():
@@ -81,3 +94,57 @@ def test_links_from_both_members_are_refused_except_in_a_failover():
     before = deploy(write_program(*write_links(FIXED)))
     after = before.prepare_next().run(write_program(*write_links(""), roles=FAILOVER))
     assert any("write follow_primary=False" in text for text in after.warnings)
+
+
+def test_a_link_never_implies_the_pair_that_another_link_has_deployed():
+    first, second = (write_link(source, FIXED, source + "-orders") for source in ("east", "west"))
+    before = deploy(write_program(first, second))
+    with pytest.raises(SettingsError, match=r"'east-orders'[\s\S]*write follow_primary=False"):
+        before.prepare_next().run(write_program(first.replace(FIXED, ""), second))
+
+
+@pytest.mark.parametrize("deployed", [FIXED, ""], ids=["fixed", "following"])
+def test_a_failover_that_applies_definitions_keeps_the_pairs_of_a_link(deployed):
+    before = deploy(write_program(write_link("east", deployed)))
+    unheld = FAILOVER | {"hold_changes": False}
+    named, explicit = (
+        before.prepare_next().run(write_program(link, roles=unheld))
+        for link in (
+            write_link("east"),
+            write_link("east", FIXED) if deployed else write_link("dr"),
+        )
+    )
+    assert named.list_differences(explicit) == {}
+
+
+@pytest.mark.parametrize("follows", [False, True], ids=["fixed", "following"])
+def test_a_failover_that_applies_definitions_keeps_the_pairs_of_an_estates_links(follows):
+    def write_estate(roles, **keys):
+        ends = {"from": "east", "to": "asia", **keys}
+        copy = {"source": {"exchange": "orders"}, "destination": {"queue": "in"}}
+        links = [
+            {"kind": "federation", "exchanges": "^orders$", **ends},
+            {"kind": "shovel", "name": "copy", "mode": "copy", **copy, **ends},
+        ]
+        return _LINKED_ESTATE.format(roles=roles, links=links)
+
+    keys = {"from": "primary"} if follows else {"follow_primary": False}
+    before = deploy(write_estate(BEFORE, **keys))
+    unheld = FAILOVER | {"hold_changes": False}
+    named, explicit = (
+        before.prepare_next().run(write_estate(unheld, **more)) for more in ({}, keys)
+    )
+    assert named.list_differences(explicit) == {}
+
+
+def test_the_default_backlog_of_a_following_link_fits_the_smallest_member():
+    members = 'failover=dr) for name in ("east", "west"))'
+    sized = 'failover=dr, storage=size) for name, size in (("east", "200Gi"), ("west", "50Gi")))'
+    update = deploy(write_program(write_link("dr")).replace(members, sized))
+    east, west = (
+        policy["definition"]["max-length-bytes"]
+        for name in ("east", "west")
+        for policy in update.read_document(f"orders.{name}-{name}")["policies"]
+        if policy["name"] == "warren.backlog.asia"
+    )
+    assert east == west <= 50 * 2**30 / 8

@@ -305,3 +305,20 @@ def test_a_linked_witness_keeps_its_brokers_and_is_closed_to_nobody():
     ]
     assert build_declared_fence("asia", linked).users == {}
     assert build_declared_fence("west", linked).users != {}
+
+
+@pytest.mark.parametrize("link", [OUTBOUND, {**COPY, "from": "primary", "to": "asia"}])
+def test_the_default_backlog_of_a_link_from_the_primary_fits_the_smallest_candidate(link):
+    def read_limits(east, west):
+        values = make_values(link)
+        for name, size in (("east", east), ("west", west)):
+            values["regions"][name]["broker"] = {"storage": size}
+        return [
+            policy["definition"]["max-length-bytes"]
+            for name in ("east", "west")
+            for policy in define(values, name).policies
+            if policy["name"] in ("warren.backlog.asia", "warren.tee.asia.shovel:billing")
+        ]
+
+    east, west = read_limits("200Gi", "50Gi")
+    assert [east, west] == read_limits("50Gi", "50Gi") != read_limits("200Gi", "200Gi")
