@@ -33,11 +33,17 @@ def check_by_stack_rules(changes: Iterable[SettingsChange], parser: StackArgumen
     warnings: list[str] = []
     for change in changes:
         with use_wording(parser.wording):
-            known = [*find_unsafe(change.before), *list_warnings(change.before)]
+            known = [*find_unsafe(change.before), *_list_warnings(change.before)]
             unsafe = [finding for finding in find_unsafe(change.after) if finding not in known]
-            warnings += (text for text in list_warnings(change.after) if text not in known)
+            warnings += (text for text in _list_warnings(change.after) if text not in known)
         refuse_unsafe(unsafe, parser.refuse_paths)
     return list(dict.fromkeys(warnings))
+
+
+def _list_warnings(settings: Settings) -> list[str]:
+    """A `Failover` compares `synchronous` with all vhosts, once the program has ended."""
+    dr = settings.dr.model_copy(update={"synchronous": None})
+    return list_warnings(settings.model_copy(update={"dr": dr}))
 
 
 def list_vhost_changes(
@@ -60,8 +66,7 @@ def list_vhost_changes(
     for stack in list(stacks.values()) or [plain]:
         keys = {
             "regions": {**specs, **stack.regions, **local},
-            # A `Failover` compares `synchronous` with all vhosts, once the program has ended.
-            "dr": stack.dr.model_copy(update={"synchronous": None}),
+            "dr": stack.dr,
         }
         before = plain.model_copy(update=keys)
         changes.append(SettingsChange(before, before.model_copy(update={"topology": topology})))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Annotated, Literal
 
@@ -17,6 +18,7 @@ from warren.components.settings.models.topology.routing import dead_letter_targe
 from warren.components.settings.models.topology.topology import Topology, is_in_region
 from warren.components.settings.models.topology.users import VhostName
 from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.settings.rabbitmq.patterns import may_match_pattern
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import Duration, Label, Regex, duration_ms
 
@@ -37,6 +39,13 @@ class Exclusion(Model):
         description="Regular expression on queue names. By default the whole vhost stays out, with its "
         "definitions.",
     )
+
+    @property
+    def matches_every_name(self) -> bool:
+        """Whether no queue escapes `queues`, as far as samples and the pattern's own words show."""
+        pattern = self.queues or ""
+        words = re.findall(r"[\w.:-]+", pattern.replace("\\", ""))
+        return all(may_match_pattern(pattern, name) for name in ("a", "Z", "0", "x.y-z", *words))
 
 
 class OrderedQueues(Model):
@@ -222,7 +231,8 @@ def list_exclusions(dr: Dr, topology: Topology) -> dict[str, list[str] | None]:
     """
     # An exclusion of everything is refused, but not in a failover, for which the replicas have to stay.
     selection = [
-        (item.vhost or ("/" if item.queues is None else None), item.queues) for item in dr.exclude
+        (item.vhost or ("/" if item.matches_every_name else None), item.queues)
+        for item in dr.exclude
     ]
     selection += [
         (name, build_exact_pattern([queue]))

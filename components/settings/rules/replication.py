@@ -21,6 +21,7 @@ from warren.components.settings.models.topology.vhost import Vhost, VhostObject
 from warren.components.settings.rabbitmq.patterns import (
     find_pattern_error,
     matches_pattern,
+    may_match_pattern,
     validate_match_time,
 )
 from warren.components.settings.rules.primary_links import has_primary_end
@@ -112,11 +113,11 @@ def find_unsafe_exclusions(settings: Settings) -> Iterator[Finding]:
     for number, item in enumerate(dr.exclude):
         if item.vhost is not None:
             continue
-        if item.queues is None:
+        if item.matches_every_name:
             yield (
                 ("dr", "exclude", number),
                 "selects every queue of every vhost, so a standby would get no message; write the vhost "
-                "that stays out, such as vhost: /, or a pattern in queues",
+                "that stays out, such as vhost: /, or a narrower pattern in queues",
             )
         elif any(other.queues == item.queues for other in synchronous):
             yield (
@@ -124,6 +125,24 @@ def find_unsafe_exclusions(settings: Settings) -> Iterator[Finding]:
                 f"also leaves out the queues of {name_key('dr.synchronous')}, since it holds in all vhosts; "
                 "write the vhost that it is for, such as vhost: /",
             )
+        elif lost := next(_list_synchronous_queues(settings, item.queues or ""), None):
+            yield (
+                ("dr", "exclude", number),
+                f"also leaves out the synchronous queue {lost}, since it holds in all vhosts; write the "
+                "vhost that it is for, such as vhost: /",
+            )
+
+
+def _list_synchronous_queues(settings: Settings, pattern: str) -> Iterator[str]:
+    """Yields the declared queues of `dr.synchronous` that match a pattern."""
+    synchronous = settings.dr.synchronous
+    selection = synchronous.queues if synchronous else []
+    for key, vhost in settings.topology.vhosts.items():
+        patterns = [item.queues or "" for item in selection if item.vhost in (None, key)]
+        for name, queue in vhost.queues.items():
+            is_selected = any(may_match_pattern(one, name) for one in patterns)
+            if queue.type == "quorum" and is_selected and may_match_pattern(pattern, name):
+                yield f"'{name}' of vhost '{key}'"
 
 
 def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
