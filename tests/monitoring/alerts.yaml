@@ -316,9 +316,22 @@ alerts:
       quiet: { <<: *backlog, warren_link_backlog_bytes queue=out: 700 }
       says: { Queue out of vhost shop is at 90% of its link's max_backlog: queue=out }
   LinkBacklogAbandoned:
-    - fires: { warren_link_backlog_bytes queue=out: 300 }
-      quiet: { <<: *backlog, warren_link_backlog_bytes queue=empty: 0 }
+    - fires: &abandoned
+        warren_link_backlog_bytes queue=out: 209715200
+        warren_link_backlog_abandoned queue=out: 1
+      quiet:
+        warren_link_backlog_bytes queue=partner: 300
+        warren_link_backlog_bytes queue=empty: 0
+        warren_link_backlog_abandoned queue=empty: 1
       says: { Queue out of vhost shop holds the backlog of a removed link: queue=out }
+  LinkBacklogUnlimited:
+    - fires: { warren_link_backlog_bytes queue=out: 209715200 }
+      quiet:
+        <<: *abandoned
+        warren_link_backlog_bytes queue=partner: 300
+        warren_link_backlog_bytes queue=own: 209715200
+        warren_link_backlog_limit_bytes queue=own: 1073741824
+      says: { "Queue out of vhost shop holds 200MiB for a link, without a limit": queue=out }
   LinkUnfed:
     - fires: { fed: 0 }
       quiet: { fed: 1x20 0x4 1x400 } # the link started again, and laid its bindings

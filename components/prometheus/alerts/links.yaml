@@ -123,6 +123,9 @@
 - record: warren:link_backlog_share
   expr: warren:link_backlog_bytes / max by (vhost, queue) (warren_link_backlog_limit_bytes{job="warren-warden"})
 
+- record: warren:link_backlog_abandoned
+  expr: max by (vhost, queue) (warren_link_backlog_abandoned{job="warren-warden"})
+
 - alert: LinkBacklogFilling
   expr: warren:link_backlog_share > 0.25
   for: 1m
@@ -148,7 +151,7 @@
   remedy: Bring the link back, raise its max_backlog, or remove the link. None of these loses a waiting message.
 
 - alert: LinkBacklogAbandoned
-  expr: warren:link_backlog_bytes > 0 unless warren:link_backlog_share
+  expr: warren:link_backlog_bytes > 0 and warren:link_backlog_abandoned
   for: 5m
   severity: warning
   summary: Queue {{ $labels.queue }} of vhost {{ $labels.vhost }} holds the backlog of a removed link
@@ -156,6 +159,16 @@
   remedy: Add the link again to deliver the messages, or delete the queue.
   runbook: |2
         kubectl --namespace rabbitmq exec rabbitmq-0 -- rabbitmqctl delete_queue --vhost shop 'QUEUE'
+
+- alert: LinkBacklogUnlimited
+  expr: warren:link_backlog_bytes > 100 * 1024 * 1024 unless warren:link_backlog_share unless warren:link_backlog_abandoned
+  for: 5m
+  severity: warning
+  summary: Queue {{ $labels.queue }} of vhost {{ $labels.vhost }} holds {{ $value | humanize1024 }}B for a link, without a limit
+  description: >-
+    The messages wait for a federation that a partner or another stack runs. No policy sets max-length-bytes on the
+    queue, so it can fill the disk.
+  remedy: Ask the owner of the broker that the queue's name ends with why its link is behind. A policy can limit the queue.
 
 - insert: link_bindings
 

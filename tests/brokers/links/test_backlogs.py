@@ -145,7 +145,8 @@ def test_a_backlog_outlasts_a_lower_limit_and_the_removal_of_its_link(deployment
     waiting = [east.count(name) for name in OUTBOUND_QUEUES.values()]
     assert all(len(bodies) == 150 for bodies in publish(deployment, "unlinked", 150).values())
     assert [east.count(name) for name in OUTBOUND_QUEUES.values()] == waiting
-    assert not any("limit" in one for one in wait_for_backlogs(deployment, 40 * SIZE))
+    for backlog in wait_for_backlogs(deployment, 40 * SIZE):
+        assert (backlog.get("limit"), backlog["abandoned"]) == (None, True)
     assert "message-ttl" not in east.get("policies", "/", "warren.unfetched")["definition"]
 
     deployment.apply(lower, away=["asia"])

@@ -122,7 +122,7 @@ def names(scope_: RegionScope) -> set[str]:
 def test_region_has_rules_only_for_its_features() -> None:
     lone, one = names(scope("lone")), names(RegionScope("test", "west", "rabbitmq", ["rabbitmq-0"]))
     # A removed link leaves its backlog, and shovels within a cluster have one too.
-    of_backlogs = {"LinkBacklogAbandoned", "LinkBacklogFilling", "LinkBacklogFull"}
+    of_backlogs = {f"LinkBacklog{end}" for end in ("Abandoned", "Filling", "Full", "Unlimited")}
     assert {name for name in lone if name.startswith("Link")} == of_backlogs
     assert "WardenDown" in lone
     assert not {"RegionUnreachable", "CopyIncomplete"} & lone

@@ -8,8 +8,13 @@
 -export([measure/1, list_backlogs/1]).
 
 -type broker() :: warren_agent_broker:broker().
-%% In bytes. The queue of a removed link has no limit.
--type backlog() :: #{vhost := binary(), queue := binary(), bytes := integer(), limit => integer()}.
+%% In bytes. abandoned: its link was removed. Neither such a queue has a limit, nor that of a federation
+%% which somebody else runs.
+-type backlog() :: #{vhost := binary(), queue := binary(), bytes := integer(), limit => integer(),
+                     abandoned => true}.
+
+%% The policy for the queues of removed links (`link_definitions/orphaned_queues.py`).
+-define(UNFETCHED, <<"warren.unfetched">>).
 
 -spec measure(warren_agent_worker:context()) -> [backlog()].
 measure(#{broker := Broker}) ->
@@ -34,13 +39,17 @@ measure_queue(Broker, {resource, Vhost, queue, Name} = Resource) ->
     maybe
         {ok, {ok, Queue}} ?= warren_agent_broker:call(Broker, rabbit_amqqueue, lookup, [Resource]),
         {ok, Limit} ?= warren_agent_broker:call(Broker, rabbit_policy, get, [<<"max-length-bytes">>, Queue]),
+        {ok, Policy} ?= warren_agent_broker:call(Broker, rabbit_policy, name, [Queue]),
         {ok, Server} ?= warren_agent_broker:call(Broker, amqqueue, get_pid, [Queue]),
         {ok, Node} ?= find_node(Server),
         {ok, [{_, Statistics, _}]} ?=
             warren_agent_broker:call_on(Broker, Node, ets, lookup, [queue_metrics, Resource]),
         {_, Bytes} ?= lists:keyfind(message_bytes, 1, Statistics),
         Backlog = #{vhost => Vhost, queue => Name, bytes => Bytes},
-        case Limit of undefined -> Backlog; _ -> Backlog#{limit => Limit} end
+        if Policy =:= ?UNFETCHED -> Backlog#{abandoned => true};
+           Limit =:= undefined -> Backlog;
+           true -> Backlog#{limit => Limit}
+        end
     else
         _ -> unknown
     end.

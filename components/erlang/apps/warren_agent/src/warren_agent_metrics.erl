@@ -213,7 +213,9 @@ backlog_families(#{backlogs := Backlogs}) ->
       [{pick_labels([vhost, queue], Backlog), Bytes} || #{bytes := Bytes} = Backlog <- Backlogs]},
      {<<"warren_link_backlog_limit_bytes">>, gauge,
       <<"The limit in effect on that queue; a removed link's queue has none.">>,
-      [{pick_labels([vhost, queue], Backlog), Limit} || #{limit := Limit} = Backlog <- Backlogs]}];
+      [{pick_labels([vhost, queue], Backlog), Limit} || #{limit := Limit} = Backlog <- Backlogs]},
+     {<<"warren_link_backlog_abandoned">>, gauge, <<"1 for the queue of a removed link.">>,
+      [{pick_labels([vhost, queue], Backlog), 1} || #{abandoned := true} = Backlog <- Backlogs]}];
 backlog_families(_) -> [].
 
 %% The value is a time, so that an alert can choose the last of the places that a broker has had.
