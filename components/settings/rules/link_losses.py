@@ -10,7 +10,7 @@ from warren.components.settings.models.links.shovel import ShovelLink
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
 from warren.components.settings.models.topology.parameters import OnRestart, VhostShovel
-from warren.components.settings.models.topology.routing import reachable_nodes
+from warren.components.settings.models.topology.routing import list_fellow_queues, reachable_nodes
 from warren.components.settings.models.topology.topology import Topology, vhost_in_region
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.policy_selection import DEFAULT_DELIVERY_LIMIT
@@ -52,6 +52,11 @@ def find_link_losses(
             yield from _find_rejecting_queues(
                 vhost_in_region(vhost, link.to), end.queue, end.exchange
             )
+    elif getattr(link, "ack_mode", None) == "on-confirm":
+        key = link.destination.routing_key if isinstance(link, ShovelLink) else None
+        for kind, name in dict.fromkeys(route.target for route in link.list_routes(vhost)):
+            if kind == "exchange":
+                yield from _find_flooded_queues(vhost_in_region(vhost, link.to), name, key)
 
 
 def find_lossy_shovels(topology: Topology) -> Iterator[Finding]:
@@ -131,16 +136,33 @@ def _find_rejecting_queues(
     vhost: Vhost, queue: str | None, exchange: str | None
 ) -> Iterator[Finding]:
     """A stream does not deliver a message again that its consumer has rejected."""
+    for name in _list_rejecting_queues(vhost, queue, exchange):
+        yield (
+            (),
+            f"a shovel from a stream skips the messages that the full queue '{name}' rejects. Copy the "
+            "exchange that fills the stream instead, or remove that queue's length limit",
+        )
+
+
+def _find_flooded_queues(vhost: Vhost, exchange: str, key: str | None) -> Iterator[Finding]:
+    """A link publishes a rejected message again at once, and the other queues take it each time."""
+    for name in _list_rejecting_queues(vhost, None, exchange):
+        if fellows := list_fellow_queues(vhost, exchange, name, key):
+            yield (
+                (),
+                f"while the queue '{name}' is full, the link repeats what it rejects without a pause, and "
+                f"'{fellows[0]}' gets a duplicate each time. Remove the length limit of '{name}', or write "
+                f"{_spell('overflow', 'drop-head')} there to drop its oldest messages",
+            )
+
+
+def _list_rejecting_queues(vhost: Vhost, queue: str | None, exchange: str | None) -> Iterator[str]:
     nodes = reachable_nodes(vhost, ("exchange", exchange)) if exchange else {("queue", queue or "")}
     for name in sorted(name for kind, name in nodes if kind == "queue" and name in vhost.queues):
         in_effect = compute_queue_settings(vhost, name)
         is_limited = {"max-length", "max-length-bytes"} & in_effect.keys()
         if is_limited and str(in_effect.get("overflow")).startswith("reject-publish"):
-            yield (
-                (),
-                f"a shovel from a stream skips the messages that the full queue '{name}' rejects. Copy the "
-                "exchange that fills the stream instead, or remove that queue's length limit",
-            )
+            yield name
 
 
 def _find_dropped_deliveries(vhost: Vhost, queue: str) -> Iterator[Finding]:

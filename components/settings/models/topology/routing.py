@@ -75,6 +75,50 @@ def reachable_nodes(
     return visited
 
 
+def list_fellow_queues(vhost: Vhost, exchange: str, queue: str, key: str | None) -> list[str]:
+    """Returns the other queues that one exchange gives the same messages as this queue.
+
+    Args:
+        exchange: where the messages are published, with this routing key or else with any.
+    """
+    fellows: set[str] = set()
+    for kind, name in reachable_nodes(vhost, ("exchange", exchange)):
+        type_ = exchange_type(vhost, name)
+        bindings = [
+            binding
+            for binding in (bindings_from(vhost, name) if kind == "exchange" else ())
+            if key is None or _can_match(type_, binding.routing_key, key)
+        ]
+        fellows |= {
+            other.queue
+            for own in bindings
+            if own.queue == queue
+            for other in bindings
+            if other.queue is not None and _share_messages(type_, own, other)
+        }
+    return sorted(fellows - {queue})
+
+
+def _share_messages(kind: str | None, one: Binding, other: Binding) -> bool:
+    """Returns False where the declarations don't show it, as for the exchanges of plugins."""
+    if kind == "headers":
+        return one.arguments == other.arguments
+    if kind == "topic":
+        return _have_common_key(*(tuple(item.routing_key.split(".")) for item in (one, other)))
+    return kind == "fanout" or (kind == "direct" and one.routing_key == other.routing_key)
+
+
+@lru_cache(maxsize=4096)
+def _have_common_key(one: tuple[str, ...], other: tuple[str, ...]) -> bool:
+    """Returns whether a routing key matches both patterns, which are given as their words."""
+    if not one or not other:
+        return {*one, *other} <= {"#"}
+    if "#" in (one[0], other[0]):
+        return _have_common_key(one[1:], other) or _have_common_key(one, other[1:])
+    is_match = one[0] == other[0] or "*" in (one[0], other[0])
+    return is_match and _have_common_key(one[1:], other[1:])
+
+
 def route_dead_letters(vhost: Vhost, start: object, key: object) -> frozenset[str]:
     """Returns the declared queues that an exchange may route to, by this key or else by any."""
     if not isinstance(start, str):

@@ -50,19 +50,23 @@ def nest_ends(arguments):
 
 
 def list_refusals(link=None, shovel=None, size=2**24):
+    ends = {"kind": "shovel", "name": "out", "from": "east", "to": "asia"}
+    vhost = {"queues": QUEUES, "shovels": {"own": shovel} if shovel else {}}
+    return list_stack_refusals([ends | nest_ends(link)] if link else [], vhost, size)
+
+
+def list_stack_refusals(links, vhost, size=2**24):
     regions = {
         name: {"cloud": "existing", "context": name, "egress": [f"192.0.2.{number}/32"]}
         for number, name in enumerate(("east", "asia"), 1)
     }
     regions["east"]["broker"] = {"configuration": {"max_message_size": size}}
-    ends = {"kind": "shovel", "name": "out", "from": "east", "to": "asia"}
-    vhost = {"queues": QUEUES, "shovels": {"own": shovel} if shovel else {}}
     values = {
         "domain": "rabbit.test",
         "regions": regions,
         "broker": {"service": {"allowed_sources": ["203.0.113.0/24"]}},
         "dr": {"primary": "east"},
-        "links": [ends | nest_ends(link)] if link else [],
+        "links": links,
         "topology": {"vhosts": {"/": vhost}, "users": {}},
     }
     return [text for _, text in find_unsafe(parse(values))]
@@ -120,3 +124,51 @@ def test_a_shovel_from_a_stream_passes_once_its_repeats_are_accepted():
 def test_a_lossy_shovel_with_a_broker_outside_is_refused(form, link, pattern):
     with pytest.raises(SettingsError, match=pattern):
         deploy(write_program(form, {"far": link}, vhost={"queues": QUEUES, "bindings": []}))
+
+
+def declare_siblings(kind, keys, **limited):
+    return {
+        "exchanges": {"orders": {"type": kind}},
+        "queues": {"short": {"max_length": 10, **limited}, "other": {}},
+        "bindings": [
+            {"exchange": "orders", "queue": queue, **({"routing_key": key} if key else {})}
+            for queue, key in zip(("short", "other"), keys, strict=True)
+        ],
+    }
+
+
+FLOOD = "'short' is full.* 'other' gets a duplicate.* overflow.{1,2}drop-head"
+
+
+@pytest.mark.parametrize(
+    ("vhost", "is_refused"),
+    [
+        (declare_siblings("fanout", [None, None]), True),
+        (declare_siblings("fanout", [None, None], overflow="drop-head"), False),
+        (declare_siblings("direct", "aa"), True),
+        (declare_siblings("direct", "ab"), False),
+        (declare_siblings("topic", ["eu.#", "*.paid"]), True),
+        (declare_siblings("topic", ["eu.#", "us.*"]), False),
+    ],
+)
+@pytest.mark.parametrize("kind", ["federation", "shovel"])
+def test_a_link_whose_retries_would_flood_another_queue_is_refused(kind, vhost, is_refused):
+    end = {"exchange": "orders"}
+    keys = {
+        "federation": {"exchanges": "^orders$"},
+        "shovel": {"name": "out", "mode": "copy", "source": end, "destination": end},
+    }
+    link = {"kind": kind, "from": "east", "to": "asia", **keys[kind]}
+    refusals = list_stack_refusals([link], vhost)
+    assert [bool(re.search(FLOOD, text)) for text in refusals] == [True] * is_refused
+
+
+def test_a_link_object_whose_retries_would_flood_another_queue_is_refused():
+    program = f"""
+ca = mq.CertificateAuthority("ca")
+east, asia = (cluster(name, on(name), authority=ca) for name in ("east", "asia"))
+shop = mq.VirtualHost("shop", clusters=[east, asia], users={{}}, **{declare_siblings("fanout", [None, None])!r})
+mq.FederationLink("out", source=east, target=asia, vhost=shop, exchanges="^orders$")
+"""
+    with pytest.raises(SettingsError, match=FLOOD):
+        deploy(program)
