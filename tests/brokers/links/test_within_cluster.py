@@ -14,6 +14,7 @@ from warren.components.topology import build_definitions
 from warren.components.topology.users import add_builtin_users
 
 UPSTREAM_QUEUE = f"federation: orders -> {CONTEXT.cluster_name('asia')}:branch:orders"
+OUTBOUND_QUEUE = "warren.tee.vhost_branch.shovel:copy"
 TARGETS = ("copied", "federated")
 
 
@@ -25,6 +26,8 @@ def shared_broker(tmp_path_factory):
 
 @pytest.fixture
 def broker(shared_broker):
+    # A running link would declare its queue again in a vhost that is being deleted.
+    shared_broker.request("DELETE", "vhosts", "branch")
     forget_deployment(shared_broker)
     return shared_broker
 
@@ -60,6 +63,19 @@ def generate_definitions() -> dict:
     return build_definitions(settings.topology, users, passwords, links)
 
 
+def generate_earlier_definitions() -> dict:
+    """The shovel has a temporary queue, and the upstream a classic one."""
+    earlier = generate_definitions()
+    values = {item["name"]: item["value"] for item in earlier["parameters"]}
+    shovel, upstream = values["copy"], values["main"]
+    del shovel["src-queue"]
+    shovel |= {"src-exchange": "orders", "src-exchange-key": "#"}
+    del upstream["queue-type"]
+    for section, key in (("queues", "name"), ("bindings", "destination")):
+        earlier[section] = [item for item in earlier[section] if item[key] != OUTBOUND_QUEUE]
+    return earlier
+
+
 def stop_links(broker) -> None:
     """Deletes both parameters, which the next run of the Job restores."""
     wait_until(lambda: len(broker.get("exchanges", "/", "orders", "bindings", "source")) == 2)
@@ -92,20 +108,42 @@ def test_what_is_published_while_the_links_are_down_arrives(broker):
 
 
 def test_links_with_a_temporary_and_a_classic_queue_go_on_after_the_upgrade(broker):
-    earlier = generate_definitions()
-    values = {item["name"]: item["value"] for item in earlier["parameters"]}
-    shovel, upstream = values["copy"], values["main"]
-    outbound = shovel.pop("src-queue")
-    shovel |= {"src-exchange": "orders", "src-exchange-key": "#"}
-    del upstream["queue-type"]
-    for section, key in (("queues", "name"), ("bindings", "destination")):
-        earlier[section] = [item for item in earlier[section] if item[key] != outbound]
+    earlier = generate_earlier_definitions()
     apply_document(broker, earlier)
     wait_until(lambda: len(broker.get("exchanges", "/", "orders", "bindings", "source")) == 2)
     broker.publish("", make_bodies("early", 20), "orders")
 
     apply_document(broker, generate_definitions())
-    wait_until(lambda: broker.get("queues", "/", outbound).get("consumers"))
+    wait_until(lambda: broker.get("queues", "/", OUTBOUND_QUEUE).get("consumers"))
     broker.publish("", make_bodies("late", 20), "orders")
     wait_for_orders(broker, 40)
     wait_for_upstream_queue(broker, "classic")
+
+
+def test_an_update_in_an_outage_keeps_what_waits_in_a_temporary_queue(broker):
+    apply_document(broker, generate_earlier_definitions())
+    wait_until(lambda: len(broker.get("exchanges", "/", "orders", "bindings", "source")) == 2)
+    full = {"max-length": 1, "overflow": "reject-publish"}
+    broker.put("policies", "branch", "full", pattern="^copied$", priority=10_000, definition=full)
+    wait_until(lambda: broker.get("queues", "branch", "copied").get("policy") == "full")
+    bodies = make_bodies("order", 40)
+    for body in bodies:
+        broker.publish("", [body], "orders")
+    [temporary] = (
+        one["name"] for one in broker.get("queues", "/") if one["name"].startswith("amq.gen-")
+    )
+    wait_until(lambda: broker.get("queues", "/", temporary).get("messages"))
+    broker.put("global-parameters", "warren_fence", value={"lost": ["east"]})
+    for _ in range(2):
+        apply_document(broker, generate_definitions())
+    assert broker.get("queues", "/", OUTBOUND_QUEUE) is None
+
+    for path in (("policies", "branch", "full"), ("global-parameters", "warren_fence")):
+        assert broker.request("DELETE", *path)[0] == 204
+    wait_for_value(lambda: broker.count("copied", "branch"), len(bodies))
+    with broker.channel() as channel:
+        unread = channel.queue_declare("", exclusive=True).method.queue
+        channel.queue_bind(unread, "orders", "#")
+        broker.publish("", make_bodies("unread", 1), "orders")
+        apply_document(broker, generate_definitions())
+    wait_until(lambda: broker.get("queues", "/", OUTBOUND_QUEUE).get("consumers"))

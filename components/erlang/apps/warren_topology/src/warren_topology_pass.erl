@@ -18,11 +18,11 @@
 
 %% Before: what earlier documents declared. Pause: milliseconds until statistics are new.
 -spec run(client(), document(), [item()], options(), non_neg_integer()) -> result().
-run(Client, Declared, Before, #{remember := Remember, list_abandoned := ListAbandoned} = Options, Pause) ->
+run(Client, Given, Before, #{remember := Remember, list_abandoned := ListAbandoned} = Options, Pause) ->
+    warren_topology_vhosts:restore_access(Client, Before ++ warren_topology_document:list_items(Given)),
+    warren_topology_checks:check_immutable(Client, Given),
+    Declared = warren_topology_local_links:await_temporary_queues(Client, Given, Pause),
     Now = warren_topology_document:list_items(Declared),
-    warren_topology_vhosts:restore_access(Client, Before ++ Now),
-    warren_topology_checks:check_immutable(Client, Declared),
-    warren_topology_local_links:await_temporary_queues(Client, Declared, Pause),
     {EarlierDrains, Earlier} = lists:partition(fun warren_topology_drains:is_drain/1, Before),
     #{policies := Policies} = Plan =
         warren_topology_pruning:plan_removals(Client, add_other_users(Declared, Options), Earlier),

@@ -24,15 +24,34 @@ a_deployed_upstream_keeps_its_queue_type_test_() ->
                      Declare(Quorum)))
      || {Present, Imported} <- [{none, Quorum}, {Quorum, Quorum}, {Classic, Classic}, {#{}, #{}}]].
 
-await_temporary_queue(Messages) ->
-    Client = connect(#{"/api/parameters/shovel/shop/own" =>
-                           #{value => #{'src-exchange' => orders, 'src-exchange-key' => '#'}},
-                       "/api/exchanges/shop/orders/bindings/source" =>
-                           [#{destination => 'amq.gen-1', routing_key => '#'}],
-                       "/api/queues/shop/amq.gen-1" => #{messages => Messages}}),
-    Document = declare(<<"shovel">>, #{<<"src-queue">> => ?QUEUE}),
-    warren_topology_local_links:await_temporary_queues(Client, Document, 0).
+-define(PRESENT, #{<<"src-exchange">> => <<"orders">>, <<"src-exchange-key">> => <<"#">>}).
+-define(OUTAGE, #{"/api/global-parameters/warren_fence" => #{value => #{lost => [east]}}}).
 
-a_shovel_changes_only_while_its_temporary_queue_is_empty_test() ->
-    ?assertEqual(ok, await_temporary_queue(0)),
-    ?assertThrow({failed, _}, await_temporary_queue(7)).
+declare_shovel() ->
+    (declare(<<"warren-primary-shovel">>, #{<<"src-queue">> => ?QUEUE}))#{
+      <<"bindings">> => [#{<<"vhost">> => <<"shop">>, <<"destination">> => ?QUEUE}]}.
+
+await_temporary_queue(Queue, More) ->
+    Client = connect(More#{"/api/parameters/shovel/shop/own" => #{value => ?PRESENT},
+                           "/api/exchanges/shop/orders/bindings/source" =>
+                               [#{destination => 'amq.gen-1', routing_key => '#'}],
+                           "/api/queues/shop/amq.gen-1" => Queue,
+                           "/api/connections/shovel" => #{client_properties => #{connection_name => 'Shovel own'}},
+                           "/api/connections/application" => #{client_properties => #{}}}),
+    warren_topology_local_links:await_temporary_queues(Client, declare_shovel(), 0).
+
+describe_queue(Owner, Messages) -> #{messages => Messages, owner_pid_details => #{name => Owner}}.
+
+a_shovel_changes_only_while_its_temporary_queue_is_empty_test_() ->
+    [?_assertEqual(declare_shovel(), await_temporary_queue(describe_queue(shovel, 0), #{}))
+     | [?_assertThrow({failed, _}, await_temporary_queue(Queue, #{}))
+        || Queue <- [describe_queue(shovel, 7), describe_queue(unlisted, 7), #{exclusive => true}]]].
+
+an_applications_queue_does_not_hold_a_shovel_back_test_() ->
+    [?_assertEqual(declare_shovel(), await_temporary_queue(Queue, #{}))
+     || Queue <- [describe_queue(application, 7), #{exclusive => false, messages => 7}]].
+
+in_an_outage_a_shovel_with_a_backlog_stays_as_it_is_test() ->
+    ?assertEqual(declare_shovel(), await_temporary_queue(describe_queue(shovel, 0), ?OUTAGE)),
+    ?assertEqual((declare(<<"shovel">>, ?PRESENT))#{<<"queues">> := [], <<"bindings">> => []},
+                 await_temporary_queue(describe_queue(shovel, 7), ?OUTAGE)).
