@@ -164,10 +164,11 @@ def test_a_link_whose_retries_would_flood_another_queue_is_refused(kind, vhost, 
 
 
 def test_a_link_object_whose_retries_would_flood_another_queue_is_refused():
+    vhost = declare_siblings("fanout", [None, None])
     program = f"""
 ca = mq.CertificateAuthority("ca")
 east, asia = (cluster(name, on(name), authority=ca) for name in ("east", "asia"))
-shop = mq.VirtualHost("shop", clusters=[east, asia], users={{}}, **{declare_siblings("fanout", [None, None])!r})
+shop = mq.VirtualHost("shop", clusters=[east, asia], users={{}}, **{vhost!r})
 mq.FederationLink("out", source=east, target=asia, vhost=shop, exchanges="^orders$")
 """
     with pytest.raises(SettingsError, match=FLOOD):
