@@ -49,8 +49,11 @@ def build_region_revision(
     exclusions = list_exclusions(settings.dr, settings.topology)
     excluded = [vhost for vhost, patterns in exclusions.items() if patterns is None]
     vhosts = settings.topology.vhosts
-    converting = sorted(name for name, vhost in vhosts.items() if vhost.converts_classic_queues)
-    return build_revision(region, documents, excluded, converting)
+    # The exceptions, so that a standby which has copied a new vhost may open without its Job.
+    unconverted = sorted(
+        name for name, vhost in vhosts.items() if not vhost.converts_classic_queues
+    )
+    return build_revision(region, documents, excluded, unconverted)
 
 
 def _build_comparable_document(

@@ -72,7 +72,7 @@ def test_what_the_plugin_copies_changes_no_regions_local_digest():
             brief={"type": "classic", "auto_delete": True}
         ),
         lambda values: values["topology"]["vhosts"]["private"].update(queues={"jobs": {}}),
-        lambda values: find_shop(values).update(convert_classic_queues=True),
+        lambda values: find_shop(values).update(convert_classic_queues=False),
     ],
     ids=["a link", "its own queue", "an auto-delete queue", "an excluded vhost", "conversion"],
 )
