@@ -73,6 +73,7 @@ def make_estate(wrap):
         backup={
             "to": storage.pop("east"),
             "regions": storage,
+            "definitions_only": ["asia"],
             "image": wrap("registry.example.com/restic:0.18.1"),
         },
         backup_password="of the backups",

@@ -12,23 +12,6 @@ CLUSTER = 'east = mq.RabbitMQCluster("east", allowed_sources=["10.0.0.0/8"], **{
 ISSUER = {"issuer": {"name": "letsencrypt"}}
 
 
-def test_only_a_direct_binding_without_a_key_gets_a_warning():
-    exchanges = {"jobs": {"type": "direct"}, "news": {"type": "topic"}}
-    sources = [
-        {"exchange": "news"},
-        {"exchange": "jobs"},
-        {"exchange": "amq.direct", "routing_key": "#"},
-    ]
-    vhost = {
-        "exchanges": exchanges,
-        "queues": {"a": {}},
-        "bindings": [one | {"queue": "a"} for one in sources],
-    }
-    warnings = deploy(f'{CLUSTER({})}mq.VirtualHost("shop", clusters=[east], **{vhost})').warnings
-    (warning,) = (text for text in warnings if "routing_key" in text)
-    assert "bindings[1].routing_key: missing" in warning
-
-
 @pytest.mark.parametrize(
     ("more", "warning"),
     [

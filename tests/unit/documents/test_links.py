@@ -71,7 +71,6 @@ def test_broken_link_is_detected() -> None:
         "benchmarks",
         "components",
         "examples",
-        "policies",
         "provider",
         "scripts",
         "warren",

@@ -239,7 +239,13 @@ def test_link_rules_apply_to_a_registered_kind() -> None:
 
 def test_removed_policy_of_a_registered_link_kind_is_a_danger() -> None:
     def gone():
-        carried = {"pattern": "x", "definition": {"pigeon-set": "all"}}
+        carried = {
+            "vhost": "v",
+            "name": "p",
+            "apply-to": "all",
+            "pattern": "x",
+            "definition": {"pigeon-set": "all"},
+        }
         return [
             item.text
             for item in describe_policy_change("v/p", carried, {}, DefinitionsPair({}, {}))
