@@ -27,9 +27,8 @@ class Leaving(Replicated):
     steps = 0
 
     def adapt(self, config: dict[str, Any]) -> None:
-        vhost = (
-            {"default_queue_type": "classic"} if self.steps else {"convert_classic_queues": True}
-        )
+        stock = {"default_queue_type": "classic", "convert_classic_queues": False}
+        vhost = stock if self.steps else {}
         users = {USER: {"role": "application", "permissions": {VHOST: EVERYTHING}}}
         config["warren:topology"] = {"vhosts": {VHOST: vhost}, "users": users}
         if self.steps == 2:

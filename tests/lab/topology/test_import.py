@@ -82,14 +82,25 @@ def test_the_broker_exports_the_original_definitions(estate: Estate) -> None:
     wanted["users", TILL]["tags"] = ["management"]
     for key in ("password_hash", "hashing_algorithm"):
         wanted["users", REPORT][key] = found["users", REPORT][key]
-    ttl = {"message-ttl": 60000}
-    wanted["policies", "ttl"] |= {"priority": 1, "definition": ttl}
-    for name, pattern, priority, keys in (
-        ("no-delivery-limit", ".*", 0, {}),
-        ("ttl (quorum)", "^orders", 2, ttl),
+    wanted["parameters", "longest"]["value"]["definition"]["overflow"] = "drop-head"
+    del wanted["policies", "ttl"]
+    ttl, unlimited = {"message-ttl": 60000}, {"delivery-limit": -1}
+    for name, pattern, kind, priority, keys in (
+        ("warren-default", ".*", "quorum_queues", -101, unlimited),
+        ("no-delivery-limit", ".*", "quorum_queues", 0, unlimited),
+        ("ttl [classic]", "^orders", "classic_queues", 1, ttl),
+        ("ttl [quorum]", "^orders", "quorum_queues", 1, ttl | unlimited),
+        ("ttl (quorum)", "^orders", "quorum_queues", 2, ttl | unlimited),
+        (
+            "warren.queue.orders",
+            "^(orders)$",
+            "queues",
+            100,
+            ttl | unlimited | {"overflow": "drop-head"},
+        ),
     ):
         wanted["policies", name] = {
             **{"vhost": VHOST, "name": name, "pattern": pattern, "priority": priority},
-            **{"apply-to": "quorum_queues", "definition": keys | {"delivery-limit": -1}},
+            **{"apply-to": kind, "definition": keys},
         }
     assert found == wanted
