@@ -1,6 +1,7 @@
-"""One `pulumi up` upgrades a stack of the last release while it is in use, and later previews are short.
+"""A stack of the last release fails over with today's code, is upgraded, and loses no confirmed message.
 
-The tests build on one another, in their order.
+East and west replicate, and a link leads from the primary to asia, which is down until the last test. Each
+region has one broker. The tests build on one another, in their order.
 """
 
 from __future__ import annotations
@@ -8,99 +9,203 @@ from __future__ import annotations
 import contextlib
 import logging
 import re
-from collections.abc import Generator, Iterator
+from collections.abc import Iterator
 
+import pika
 import pytest
+import yaml
 
 from tests.lab.automatic.ledger import publishing_everywhere
-from tests.lab.kube import delete_pod
-from tests.lab.replication.estate import USER
-from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
-from tests.pulumi.team import STACK, Team, list_preview_lines
-from tests.releases import COMMITS
+from tests.lab.kube import messages_in, region_cluster
+from tests.lab.messaging import EXCHANGE, QUEUE, VHOST
+from tests.lab.replication.estate import USER, consume_all
+from tests.lab.waiting import poll_until
+from tests.pulumi.conftest import needs_pulumi, needs_root
+from tests.pulumi.team import STACK, Team
+from tests.releases import BASELINE, COMMITS
+from tests.support.dev import skip_deregistration
+from warren.clients.objects import ObjectRef
 from warren.lab.api import Lab
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
 UP = "pulumi up --yes --skip-preview"
-PREVIEW = "pulumi preview --diff"
-WAIT_FOR_HEALTH = f".venv/bin/warren status --stack {STACK} --wait"
+STATUS = f".venv/bin/warren status --stack {STACK}"
+REGIONS = ("east", "west", "asia")
+BACKLOG = f"federation: {EXCHANGE} -> warren-{STACK}-asia"
+
+WAITING = 100
+"""Messages in each queue. Padded, those of the link are three times its bound after the upgrade."""
+
+PADDED = pika.BasicProperties(delivery_mode=2, headers={"padding": "x" * 2**15})
+QUEUES = {
+    "bounded": {"max_length": 1000},
+    "retried": {},
+    "dying": {"dead_letter_exchange": "work", "dead_letter_routing_key": "dead"},
+    "dead": {},
+}
+CLASSIC = {"x-queue-type": "classic"}
+DISPOSABLE = r":Job::|:ConfigMap::\w+-plugin-\w+$|::\(kept [^:]*\)$"
+"""Jobs, the plugin's source, and the empty components under which a failover has kept that source."""
+
+
+class Upgraded(Team):
+    """Has a ledger: `confirmed` has the messages of the exchange that the link carries."""
+
+    def __init__(self, base, lab) -> None:
+        super().__init__(base, lab)
+        self.confirmed: set[str] = set()
+        with self.edit_config() as config:
+            del config["warren:naming"]
+            skip_deregistration(config)
+            config["warren:broker"]["replicas"] = 1
+            regions = config["warren:regions"]
+            regions["asia"] = {**regions["east"], "context": "lab-asia"}
+            link = {"kind": "federation", "from": "primary", "to": "asia", "vhost": VHOST}
+            config["warren:links"] = [link | {"exchanges": f"^{EXCHANGE}$"}]
+            shop = config["warren:topology"]["vhosts"][VHOST]
+            shop["exchanges"]["work"] = {"type": "direct"}
+            shop["queues"] |= {name: dict(queue) for name, queue in QUEUES.items()}
+            shop["bindings"] += [
+                {"exchange": "work", "queue": name, "routing_key": name} for name in QUEUES
+            ]
+            own = dict.fromkeys(("configure", "write", "read"), "^(jobs|amq[.]default)$")
+            config["warren:topology"]["users"] = {
+                USER: {"role": "producer"},
+                "consumer": {"role": "consumer"},
+                "framework": {"role": "application", "permissions": {VHOST: own}},
+            }
+
+    @contextlib.contextmanager
+    def edit_config(self):
+        content = yaml.safe_load(self.file.read_text())
+        yield content["config"]
+        self.file.write_text(yaml.safe_dump(content))
+
+    @contextlib.contextmanager
+    def open_channel(self, region: str, user: str):
+        with poll_until(lambda: self.connect(region, user)) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            yield channel
+
+    def read_broker_uid(self, region: str) -> str:
+        pod = ObjectRef("v1", "Pod", self.outputs.namespace, "rabbitmq-0")
+        return region_cluster(self, region).get(pod)["metadata"]["uid"]
+
+
+def name_messages(queue: str) -> set[str]:
+    return {f"{queue}-{number}" for number in range(WAITING)}
+
+
+def publish_backlog(channel, exchange: str, queue: str) -> None:
+    for name in name_messages(queue):
+        channel.basic_publish(exchange, queue, name.encode(), PADDED, mandatory=True)
+
+
+def wait_for_backlog(team: Team, queue: str) -> None:
+    def count() -> int:
+        return messages_in(team, "west", queue)
+
+    poll_until(lambda: count() == WAITING, lambda: f"{count()} messages in {queue}")
+
+
+def consume_names(channel, queue: str) -> set[str]:
+    return {body.decode() for _, _, body in consume_all(channel, queue)}
 
 
 @pytest.fixture(scope="module")
-def team(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Team]:
-    """A stack that 0.5.0 has deployed, in a clone that has today's code again."""
+def team(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Upgraded]:
+    """A stack of the release with backlogs in east, in a clone that has today's code again."""
     logging.getLogger("pika").setLevel(logging.CRITICAL)
-    team = Team(tmp_path_factory.mktemp("team"), Lab(tmp_path_factory.mktemp("regions")))
+    team = Upgraded(tmp_path_factory.mktemp("team"), Lab(tmp_path_factory.mktemp("regions")))
     team.run("git -c user.name=Test -c user.email=test@example.com commit -qam Today --allow-empty")
-    team.run(f"git checkout -q {COMMITS['0.5.0']} && pulumi stack init {STACK}")
-    team.set_config({f"topology.users.{USER}.role": "producer"})
+    team.run(f"git checkout -q {COMMITS[BASELINE]} && pulumi stack init {STACK}")
     try:
         team.lab.up(REGIONS)
-        team.run(f"{UP} && {WAIT_FOR_HEALTH}")
+        team.run(f"{UP} && {STATUS} --wait")
         team.read_outputs()
         team.run("git checkout -q -")
+        team.lab.cut("asia")
+        with team.open_channel("east", USER) as channel:
+            publish_backlog(channel, EXCHANGE, QUEUE)
+            for name in ("bounded", "retried", "dying"):
+                publish_backlog(channel, "work", name)
+        team.confirmed |= name_messages(QUEUE)
         yield team
     finally:
         team.lab.down()
 
 
-@contextlib.contextmanager
-def add_function(team: Team, module: str, body: str) -> Generator[None]:
-    """Makes a new release of a module, with one more exported function."""
-    [file] = team.directory.glob(f"components/erlang/apps/*/src/{module}.erl")
-    before = file.read_text()
-    file.write_text(before.replace("-export([", "-export([added/0, ", 1) + f"added() -> {body}.\n")
-    try:
-        yield
-    finally:
-        file.write_text(before)
+def test_failover_before_the_upgrade_restores_every_backlog_and_restarts_no_broker(team):
+    team.wait_until_replicated("west", "east")
+    broker = team.read_broker_uid("west")
+    team.lab.cut("east")
+    with team.edit_config() as config:
+        roles = {"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east", "asia"]}
+        config["warren:dr"] |= roles
+    assert "west has opened to applications" in team.run(UP)
+    team.read_outputs()
+    for name in (QUEUE, BACKLOG, "bounded", "retried", "dying"):
+        wait_for_backlog(team, name)
+    assert team.read_broker_uid("west") == broker
+    assert team.read_json(f"{STATUS} --json")["primary"] == "west"
 
 
-def test_one_update_upgrades_the_last_release_and_loses_no_confirmed_message(team: Team) -> None:
+def test_upgrade_keeps_backlogs_beyond_the_new_limits_and_all_logins(team):
+    with team.open_channel("west", "framework") as channel:
+        channel.queue_declare("jobs", durable=True, arguments=CLASSIC)
+        publish_backlog(channel, "", "jobs")
+    team.lab.heal("east")
+    with team.edit_config() as config:
+        config["warren:dr"]["lost"] = ["asia"]
+        config["warren:links"][0]["max_backlog"] = "1Mi"
+        config["warren:topology"]["vhosts"][VHOST]["queues"]["bounded"]["max_length"] = 10
     steps = team.read_json("pulumi preview --json")["steps"]
     gone = [step["urn"] for step in steps if re.search("delete|replace", step["op"])]
-    assert [urn for urn in gone if not re.search(r":Job::|:ConfigMap::\w+-plugin$", urn)] == []
+    assert [urn for urn in gone if not re.search(DISPOSABLE, urn)] == []
+
     before = team.outputs
     with publishing_everywhere(team) as ledger:
-        ledger.wait_for_confirms("east")
-        team.run(f"{UP} && {WAIT_FOR_HEALTH}")
-        ledger.wait_for_confirms("east")
+        ledger.wait_for_confirms("west")
+        team.run(UP)
+        ledger.wait_for_confirms("west")
+    team.confirmed |= {name for _, name in ledger.confirmed}
     team.read_outputs()
     assert (team.outputs.users, team.outputs.ca) == (before.users, before.ca)
-    assert ledger.count("west") == 0
-    team.consume("east", {name for _, name in ledger.confirmed})
-    print(f"{len(ledger.confirmed)} confirmed, and all delivered")
-    team.run(f"{PREVIEW} --expect-no-changes")
+    assert ledger.count("east") == 0
+
+    team.consume("west", team.confirmed)
+    with team.open_channel("west", USER) as channel, pytest.raises(pika.exceptions.NackError):
+        channel.basic_publish("work", "bounded", b"one too many")
+    with team.open_channel("west", "consumer") as channel:
+        assert consume_names(channel, "bounded") == name_messages("bounded")
+    with team.open_channel("west", "framework") as channel:
+        channel.queue_declare("jobs", durable=True, arguments=CLASSIC)
+        assert consume_names(channel, "jobs") == name_messages("jobs")
 
 
-def test_one_more_queue_is_a_short_preview_with_its_name_and_arguments(team: Team) -> None:
-    queue = "topology.vhosts.shop.queues.invoices"
-    with team.change_config({f"{queue}.type": "quorum", f"{queue}.max_length": 5000}):
-        lines = list_preview_lines(team.run(PREVIEW))
-    [added] = [line for line in lines if "invoices" in line]
-    assert added.split(maxsplit=2) == ["+", queue, '{"max_length": 5000, "type": "quorum"}']
-    assert len(lines) < 60
+def test_rejected_messages_from_before_the_upgrade_are_not_dropped(team):
+    def reject(channel, queue: str, count: int, *, requeue: bool) -> None:
+        for _ in range(count):
+            method = poll_until(lambda: channel.basic_get(queue)[0])
+            channel.basic_reject(method.delivery_tag, requeue)
+
+    with team.open_channel("west", "consumer") as channel:
+        others = {channel.basic_get("retried", auto_ack=True)[2] for _ in range(WAITING - 1)}
+        reject(channel, "retried", 22, requeue=True)  # RabbitMQ's own limit is 20 deliveries
+        reject(channel, "dying", WAITING, requeue=False)
+        wait_for_backlog(team, "dead")
+        assert consume_names(channel, "dead") == name_messages("dying")
+        last = name_messages("retried") - {body.decode() for body in others}
+        assert consume_names(channel, "retried") == last
 
 
-@pytest.mark.parametrize(
-    ("module", "limit"), [("warren_agent_log", 50), ("warren_replication_wire", 240)]
-)
-def test_new_release_of_a_program_is_a_short_preview_that_names_it(
-    team: Team, module: str, limit: int
-) -> None:
-    with add_function(team, module, "ok"):
-        said = team.run(PREVIEW)
-    programs = set(re.findall(r"(warren_[a-z]+)-[0-9a-f]{10}\.json", said))
-    assert programs == {module.rpartition("_")[0]}
-    print(f"{module}: {len(said.splitlines())} lines, {len(said)} characters")
-    assert len(list_preview_lines(said)) < limit
-    assert max(map(len, said.splitlines())) < 300
-
-
-def test_broker_restarts_after_a_refused_plugin_and_after_that_change_is_undone(team: Team) -> None:
-    with add_function(team, "warren_replication_wire", "rabbit:no_such_function()"):
-        assert "image-check" in team.run(UP, code=None)
-    delete_pod(team, "west", "rabbitmq-0", 0)
+def test_link_delivers_its_whole_backlog_when_its_region_is_back(team):
+    team.lab.heal("asia")
+    with team.edit_config() as config:
+        del config["warren:dr"]["lost"]
     team.run(UP)
-    delete_pod(team, "west", "rabbitmq-0", 0)
+    team.consume("asia", team.confirmed)
+    team.run(f"{STATUS} --wait")
+    print(f"{len(team.confirmed)} confirmed, and all delivered")

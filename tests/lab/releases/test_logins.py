@@ -1,4 +1,4 @@
-"""The update of a stack of 0.10.0 closes warren's vhost to a directory's account and to a token."""
+"""Logins of a directory and by a token survive an upgrade, and stay out of warren's vhost."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.lab.conftest import ROOT
 from tests.lab.messaging import VHOST as SHOP
 from tests.lab.releases.commands import warren
 from tests.lab.waiting import poll_until
-from tests.releases import COMMITS
+from tests.releases import BASELINE, COMMITS
 from tests.support.login_servers import serving_ldap_logins
 from warren.components.settings.models.links.replication import VHOST
 from warren.components.shared.stack_outputs import parse_stack_outputs
@@ -69,7 +69,7 @@ class Upgraded(Voters):
         return "works"
 
 
-def test_update_closes_warrens_vhost_to_outside_logins(tmp_path):
+def test_upgrade_locks_no_outside_login_out_and_keeps_warrens_vhost_closed(tmp_path):
     stack = Upgraded(tmp_path)
     with contextlib.ExitStack() as exits:
         exits.callback(stack.lab.down)
@@ -83,9 +83,8 @@ def test_update_closes_warrens_vhost_to_outside_logins(tmp_path):
         def try_logins(region: str, vhost: str) -> set[str]:
             return {poll_until(lambda x=x: stack.try_vhost(region, vhost, x)) for x in logins}
 
-        stack.deploy(exits.enter_context(checkout(ROOT, COMMITS["0.10.0"])))
-        assert try_logins("east", SHOP) == try_logins("east", VHOST) == {"works"}
-        assert try_logins(WITNESS, VHOST) == {"works"}
+        stack.deploy(exits.enter_context(checkout(ROOT, COMMITS[BASELINE])))
+        assert try_logins("east", SHOP) == {"works"}
 
         stack.deploy(ROOT)
         stack.settle()

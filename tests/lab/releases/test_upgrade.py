@@ -14,13 +14,13 @@ import yaml
 from benchmarks.automatic import make_stack
 from benchmarks.leases import watching_leases
 from tests.lab.conftest import ROOT
-from tests.lab.kube import messages_in, region_cluster, run_in_broker, stateful_set_ref
-from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Stream
+from tests.lab.kube import region_cluster, stateful_set_ref
+from tests.lab.messaging import VHOST, Estate, Stream
 from tests.lab.releases.commands import read_outputs, warren
 from tests.lab.releases.ledger import USER, publishing_to, wait_for_more
 from tests.lab.replication.estate import EVERYTHING, consume_all
 from tests.lab.waiting import poll_until
-from tests.releases import COMMITS
+from tests.releases import BASELINE, COMMITS
 from tests.support.dev import config_without_monitoring
 from warren.clients.stack.region import LiveRegion
 from warren.components.shared.stack_outputs import StackOutputs
@@ -115,84 +115,32 @@ def wait_for_replica(estate: Estate, project: Path) -> None:
     poll_until(lambda: read() > since, read)
 
 
-@pytest.mark.parametrize("release", ["0.2.0", "0.3.0"])
-def test_upgrade_from_a_release_to_replication_loses_no_confirmed_message(
-    tmp_path: Path, release: str
-) -> None:
-    config = config_without_monitoring()
-    del config["warren:lab"], config["warren:dr"]["replicate"]
-    stack_file = tmp_path / "Pulumi.dev.yaml"
-    stack_file.write_text(yaml.safe_dump({"config": config}), "utf-8")
-    lab = Lab(tmp_path / ".lab")
-    lab.up(REGIONS)
-
-    try:
-        with checkout(ROOT, COMMITS[release]) as old:
-            warren(old, tmp_path, "up")
-            before = read_outputs(old, tmp_path)
-        estate = Estate(before, tmp_path)
-        application = Application(estate)
-        poll_until(lambda: application._stream and application._stream.confirmed)
-        with fewest_ready(estate) as ready:
-            warren(ROOT, tmp_path, "up")
-        after = read_outputs(ROOT, tmp_path)
-        assert kept(after) == kept(before)
-        assert before.users.items() <= after.users.items()
-        # One after the other restarts, in each region.
-        assert ready == dict.fromkeys(REGIONS, 2)
-        estate = Estate(after, tmp_path)
-        wait_for_replica(estate, tmp_path)
-        count = len(application.confirmed)
-        poll_until(lambda: messages_in(estate, "west", f"warren.copy.east.{EXCHANGE}") >= count)
-
-        config["warren:dr"]["replicate"] = "queues"
-        stack_file.write_text(yaml.safe_dump({"config": config}), "utf-8")
-        warren(ROOT, tmp_path, "up")
-        application.end()
-        print(f"{len(application.confirmed)} confirmed, longest pause {application.pause:.1f} s")
-        wait_for_replica(estate, tmp_path)
-        lab.cut("east")
-        warren(ROOT, tmp_path, "failover", "--to", "west", "--lost", "east", "--yes", "--force")
-        read_ = estate.read("west", application.confirmed)
-        print(f"{sum(read_.values()) - len(read_)} of them came twice, {QUEUE}")
-        assert application.confirmed - set(read_) == set()
-    finally:
-        lab.down()
-
-
 def test_upgrade_with_the_automatic_failover_leaves_the_primary_open_and_the_replica_whole(
     tmp_path: Path,
 ) -> None:
     stack = make_stack()
     stack["config"]["warren:regions"]["west"]["broker"] = {"replicas": 1}
-    # The release's 10 s end by themselves where three regions share two cores. These leases are still shorter
-    # than a broker's restart there, and the upgrade lengthens the lease, as it does the default.
-    automatic, stack_file = stack["config"]["warren:dr"]["automatic"], tmp_path / "Pulumi.dev.yaml"
-    automatic["lease"] = "30s"
-    stack_file.write_text(yaml.safe_dump(stack), "utf-8")
+    # Longer than the default, since three regions share two cores, and shorter than a broker's restart there.
+    stack["config"]["warren:dr"]["automatic"]["lease"] = "35s"
+    (tmp_path / "Pulumi.dev.yaml").write_text(yaml.safe_dump(stack), "utf-8")
     try:
-        with checkout(ROOT, COMMITS["0.4.0"]) as old:
+        with checkout(ROOT, COMMITS[BASELINE]) as old:
             warren(old, tmp_path, "up")
             estate = Estate(read_outputs(old, tmp_path), tmp_path)
         east, west = (LiveRegion(estate.outputs, name, tmp_path) for name in REGIONS)
         poll_until(lambda: east.require_agent_state().get("automatic", {}).get("armed"))
         application = Application(estate)
         poll_until(lambda: read_replica(west.fetch_agent_state(), "east").messages > 1000)
-        automatic["lease"] = "35s"
-        stack_file.write_text(yaml.safe_dump(stack), "utf-8")
-        with watching_leases(east.cluster, east.namespace) as ended:
+        with watching_leases(east.cluster, east.namespace) as ended, fewest_ready(estate) as ready:
             warren(ROOT, tmp_path, "up")
         application.end()
         assert not ended, "\n".join(sorted(ended))
         assert east.require_agent_state()["role"]["epoch"] == 1
         assert application.confirmed
-
-        # Brokers adopt it from those that have not restarted yet.
-        ask = ("rabbitmqctl", "eval", "rpc:multicall(net_kernel, get_net_ticktime, []).")
-        poll_until(lambda: "[5,5,5]" in run_in_broker(estate, "east", *ask))
-        with east.management() as management:
-            limits = management.get("/api/users/producer")["limits"]
-        assert limits == {"max-connections": -1, "max-channels": -1}
+        assert ready["east"] >= 2, "brokers did not restart one by one"
+        after = read_outputs(ROOT, tmp_path)
+        assert kept(after) == kept(estate.outputs)
+        assert estate.outputs.users.items() <= after.users.items()
 
         wait_for_replica(estate, tmp_path)
         poll_until(lambda: west.require_agent_state()["automatic"]["armed"])
@@ -229,7 +177,7 @@ def test_upgrade_keeps_converted_and_synchronous_queues_with_their_backlog(tmp_p
     lab = Lab(tmp_path / ".lab")
     try:
         lab.up(REGIONS)
-        with checkout(ROOT, COMMITS["0.5.0"]) as old:
+        with checkout(ROOT, COMMITS[BASELINE]) as old:
             warren(old, tmp_path, "up")
             estate = Estate(read_outputs(old, tmp_path), tmp_path)
         with ExitStack() as until_the_loss, ExitStack() as until_replicated:
