@@ -27,7 +27,8 @@ def refuse_unsafe(findings: Iterable[Finding], refuse: Callable[[Iterable[Findin
     Raises:
         SettingsError: there are findings, and the update is no failover.
     """
-    if pulumi.runtime.get_config(IS_BASE):
+    namespace, _, key = IS_BASE.partition(":")
+    if pulumi.Config(namespace).get_bool(key):
         return
     try:
         refuse(findings)

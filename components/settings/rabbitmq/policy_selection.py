@@ -89,12 +89,12 @@ def list_matching_policies(policies: Policies, kind: str, name: str) -> list[str
     matching = [
         (policy.priority, key)
         for key, policy in policies.items()
-        if _is_for_kind(policy.apply_to, kind) and matches_pattern(policy.pattern, name)
+        if is_for_kind(policy.apply_to, kind) and matches_pattern(policy.pattern, name)
     ]
     return [key for _, key in sorted(matching, reverse=True)]
 
 
-def _is_for_kind(apply_to: str, kind: str) -> bool:
+def is_for_kind(apply_to: str, kind: str) -> bool:
     if kind == EXCHANGE:
         return apply_to in APPLY_TO_EXCHANGES
     return kind in QUEUE_TYPES_BY_APPLY_TO.get(apply_to, ())

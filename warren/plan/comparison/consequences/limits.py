@@ -15,15 +15,8 @@ from typing import Any, cast
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.links.registry import link_policy_keys
 from warren.components.settings.models.links.users import USER
-from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES
 from warren.components.settings.rabbitmq.document_policies import (
     OWN_POLICY,
-    read_policy,
-    read_queue_type,
-)
-from warren.components.settings.rabbitmq.policy_selection import (
-    list_unsupported_keys,
-    select_policy,
 )
 from warren.components.settings.rabbitmq.safe_policies import name_origin
 from warren.components.shared.durations import describe_duration
@@ -61,10 +54,9 @@ def describe_policy_change(
     old = old or find_counterpart(new, sides.before, sides.shared_policies[0])
     name = name_origin(name)
     was, now = (cast("DefinitionsEntry", side.get("definition") or {}) for side in (old, new))
-    in_effect = {} if _is_no_longer_skipped(old, new, sides.before) else was
     for key, rule in _LIMITS.items():
-        if in_effect.get(key) != now.get(key):
-            yield from rule(name, in_effect, now)
+        if was.get(key) != now.get(key):
+            yield from rule(name, was, now)
     if _has_link_keys(was) and not (
         _has_link_keys(now) and old.get("pattern") == new.get("pattern")
     ):
@@ -82,26 +74,6 @@ def describe_policy_change(
             f"Policy '{name}' applies to '{new.get('pattern')}', no longer to "
             f"'{old.get('pattern')}'."
         )
-
-
-def _is_no_longer_skipped(
-    old: DefinitionsEntry, new: DefinitionsEntry, before: DefinitionsEntry
-) -> bool:
-    """Returns whether a queue now gets a policy that RabbitMQ skipped for a key of another queue type."""
-    was, now = read_policy(old), read_policy(new)
-    kinds = [
-        kind
-        for kind in QUEUE_TYPES
-        if old and new and list_unsupported_keys(was.definition, kind)
-        if not list_unsupported_keys(now.definition, kind)
-    ]
-    return any(
-        select_policy({"": now}, kind, queue["name"]) is not None
-        for kind in kinds
-        for key, queue in before.items()
-        if key.startswith("queues[")
-        and (queue["vhost"], read_queue_type(queue)) == (old["vhost"], kind)
-    )
 
 
 def _is_for_new_queue(name: str, before: DefinitionsEntry) -> bool:

@@ -13,7 +13,9 @@ from warren.components.settings.rabbitmq.document_policies import (
 )
 from warren.components.settings.rabbitmq.policy_selection import (
     EXCHANGE,
+    is_for_kind,
     is_read_by,
+    list_unsupported_keys,
     select_policy,
 )
 from warren.components.settings.rabbitmq.safe_policies import name_origin
@@ -49,6 +51,11 @@ def find_counterpart(policy: _Entry, side: _Entry, shared: list[_Entry]) -> _Ent
         key: value
         for entry in relatives
         for key, value in entry["definition"].items()
-        if any(is_read_by(key, kind) for kind in kinds)
+        if any(
+            is_for_kind(entry["apply-to"], kind)
+            and is_read_by(key, kind)
+            and not list_unsupported_keys(entry["definition"], kind)
+            for kind in kinds
+        )
     }
     return {**relatives[0], "definition": keys} if relatives else {}
