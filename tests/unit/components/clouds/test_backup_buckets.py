@@ -34,7 +34,7 @@ def select_backup(recording, name="here"):
 @pytest.fixture(scope="module")
 def estate():
     """A region on each cloud; their buckets exist already."""
-    backup = {"to": {"managed": PLACES | {"exists": True}}}
+    backup = {"to": {"managed": PLACES | {"exists": True}}, "queues": None}
     settings = parse(values({cloud: region(cloud) for cloud in CLOUDS}, backup=backup))
 
     def program():

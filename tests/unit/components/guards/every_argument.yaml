@@ -128,10 +128,11 @@ VirtualHost:
     - clusters=[east, west] -> Job shop-west
     - passwords=dict(app="a new password") -> Job shop-east
     - users_from=dict(b=mq.VirtualHost("b", clusters=[east], users=(users := dict(b=dict(role="consumer"))), **ROUTES)), users=users -> Job shop-east
-    - convert_classic_queues=True after clusters=create_pair(dr()) -> Job shop-a
+    - convert_classic_queues=False after clusters=create_pair(dr()) -> Job shop-a
     - vhost="other" -> Job shop-east
     - users={} -> Job shop-east
     - force_destroy=True -> Release
+    - accept_loss=["messages/shop"], queues=dict(work=dict(message_ttl="1s")) -> accepted
     - password_generations=dict(app=2) -> RandomPassword
     - description="Orders" -> Job shop-east
     - tags=["shop"] -> Job shop-east

@@ -299,6 +299,8 @@ changes:
   ExistingRegion.broker: { broker: { replicas: 1 } }
   ExistingRegion.cloud: *aws
   Pods.cpu_limit: { cpu_limit: "1", STACK: { broker: { resources: { cpu_limit: "4" } } } }
+  Binding.arguments: { exchange: amq.headers, arguments: { land: eu } }
+  Configuration.additional: { additional: { auth_ldap.timeout: 500 } }
   Dr.primary: { primary: west, standby: [east] }
   Dr.standby: { standby: [], shape: none, fence: REMOVED, without_quorum: REMOVED, copies: [], STACK: { tls: REMOVED } }
   AutomaticFailover.witness: { witness: REMOVED, STACK: { dr: { standby: [west, north] } } }

@@ -51,6 +51,8 @@ SETBACKS = (
     "can't shrink",
 )
 """Refusals of a lower series, generation or size, and of another primary at the same epoch."""
+DROPS_MESSAGES = '"messages/'
+"""In the refusal of a limit, which destroys no resource."""
 
 
 @dataclass(frozen=True)
@@ -164,9 +166,11 @@ def judge_change(change: Change, refusal: str) -> tuple[list[str], list[str]]:
     before, after = (plan_stack(stack).description for stack in (change.before, change.after))
     found = compare_descriptions(STACK, "main", before, after)
     destroyed = find_destroyed(before, after, found)
+    dangerous = {one.urn for one in found.differences if one.dangerous}
+    if not destroyed and DROPS_MESSAGES in refusal:
+        return [], [] if dangerous else [f"no danger is shown: {refusal}"]
     if not destroyed:
         return [], judge_refusal(refusal)
-    dangerous = {one.urn for one in found.differences if one.dangerous}
     untold = [what for what, urns in destroyed.items() if dangerous.isdisjoint(urns)]
     return list(destroyed), [] if refusal else [f"{what} unannounced" for what in untold]
 
@@ -181,7 +185,11 @@ def find_faults(change: Change) -> list[str]:
     """Judges a change; if it touches a guarded resource, also its undoing."""
     is_touching, refusal = construct_change(change)
     if not is_touching:
-        return judge_refusal(refusal)
+        return (
+            judge_change(change, refusal)[1]
+            if DROPS_MESSAGES in refusal
+            else judge_refusal(refusal)
+        )
     back = Change(change.after, change.before)
     undone = construct_resources(make_project(back.after), plan_stack(back.before).state)
     return [

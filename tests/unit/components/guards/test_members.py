@@ -38,7 +38,8 @@ def test_a_cluster_that_joins_keeps_every_resource():
 
 
 def test_a_link_that_begins_to_follow_the_primary_keeps_its_resources():
-    programs = [write_members() + LINK.format(source) for source in ("east", "dr")]
+    sources = ("east, follow_primary=False", "dr")
+    programs = [write_members() + LINK.format(source) for source in sources]
     before, after = (select_custom(deploy(*programs[:count])) for count in (1, 2))
     assert before.keys() < after.keys()
     assert select_custom(deploy(*programs, programs[1])).keys() == after.keys()

@@ -14,7 +14,7 @@ mq.Estate(
     regions={"east": {"cloud": "existing", "context": "east"}},
     broker={"service": {"type": "ClusterIP"}},
     dr={"primary": "east"},
-    topology={"vhosts": {name: {} for name in %r}},
+    topology={"vhosts": {name: {} for name in %r}, "users": {}},
 )
 """
 

@@ -15,7 +15,7 @@
         audit: null
         shop:
           queues:
-            orders.work: { message_ttl: 1h, max_length: 10, max_length_bytes: 1000, delivery_limit: 2 }
+            orders.work: { message_ttl: 1h, max_length: 10, max_length_bytes: 1000, overflow: drop-head, delivery_limit: 2 }
   says: |
     RabbitMQ is downgraded, rabbitmq:4\.3-management -> rabbitmq:4\.2-management, which it does not
     A PersistentVolumeClaim can't shrink
@@ -28,7 +28,7 @@
     message-ttl none -> 1 h
     max-length 1,000 -> 10: messages beyond this limit are dropped
     max-length-bytes none -> 1,000
-    delivery-limit 20 -> 2.*dropped
+    delivery-limit -1 -> 2.*dropped
 
 - stack: shop
   change:
@@ -192,12 +192,12 @@
   change:
     warren:topology: { vhosts: { orders: { queues: { orders.work: { max_length: 10 } } } } }
 
-# RabbitMQ skipped this policy for quorum queues, as long as it had a key of streams.
+# A policy is deployed whole at first, and then once for each queue type.
 - stack: shop
   before:
     warren:topology:
-      vhosts: { shop: { policies: { old: { pattern: ^orders, definition: { max-length-bytes: 1000, max-age: 7D } } } } }
+      vhosts: { shop: { policies: { old: { pattern: ^orders, definition: { max-length: 1000, delivery-limit: 5, overflow: drop-head }, apply_to: quorum_queues } } } }
   change:
-    warren:topology: { vhosts: { shop: { policies: { old: { definition: { max-age: null } } } } } }
+    warren:topology: { vhosts: { shop: { policies: { old: { apply_to: queues } } } } }
   says: |
-    Policy 'shop/old', max-length-bytes none -> 1,000: messages beyond this limit are dropped
+    Policy 'shop/old', max-length none -> 1,000: messages beyond this limit are dropped

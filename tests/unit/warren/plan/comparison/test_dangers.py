@@ -88,10 +88,12 @@ def test_a_change_of_converting_vhosts_is_explained_and_restarts_nothing():
         return {"warren:topology": {"vhosts": keys}}
 
     base = {"warren:dr": {"shape": "active-passive", "replicate": "queues"}, "warren:links": []}
-    found = compare_change("shop", convert(shop=True, jobs=False), base | convert(jobs=True))
+    found = compare_change(
+        "shop", convert(shop=True, jobs=False), base | convert(shop=False, jobs=True)
+    )
     text = comparison.render_text(found)
-    assert "'shop' gets convert_classic_queues" in text
+    assert "'shop' converts classic queues" in text
     assert "restart" not in text
-    assert "'jobs' loses convert_classic_queues" in str(sentences(found))
+    assert "'jobs' gets convert_classic_queues: false" in str(sentences(found))
     found = compare_change("shop", {"warren:dr": {"replicate": "exchanges"}}, base)
     assert "declarations of converted queues" in str(sentences(found))
