@@ -121,7 +121,9 @@
   expr: max by (vhost, queue) (warren_link_backlog_bytes{job="warren-warden"})
 
 - record: warren:link_backlog_share
-  expr: warren:link_backlog_bytes / max by (vhost, queue) (warren_link_backlog_limit_bytes{job="warren-warden"})
+  expr: >-
+    warren:link_backlog_bytes
+    / on (vhost, queue) max by (vhost, queue) (warren_link_backlog_limit_bytes{job="warren-warden"})
 
 - record: warren:link_backlog_abandoned
   expr: max by (vhost, queue) (warren_link_backlog_abandoned{job="warren-warden"})
