@@ -58,7 +58,7 @@ def test_promtool_accepts_the_prometheus_config_and_rejects_a_broken_one(
         assert done.code != 0
     else:
         assert done.code == 0, done.output
-        assert re.search(r"SUCCESS: \d\d rules found", done.output)
+        assert re.search(r"SUCCESS: \d{2,} rules found", done.output)
 
 
 def amtool(tools, arguments, change=("", "")):

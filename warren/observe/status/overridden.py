@@ -62,7 +62,7 @@ def _describe_difference(wanted: VhostPolicies, found: VhostPolicies, kind: str,
     operator = select_policy(found.list_operator_candidates(kind, name), kind, name)
     declared = wanted.list_operator_candidates(kind, name)
     # A declared operator policy sets a bound, and anybody's policy may stay below it.
-    bounds = declared[operator].definition if operator in declared else {}
+    bounds = declared[operator].definition if operator and operator in declared else {}
     missing = [
         f"{key} {value}"
         for key, value in promised.items()

@@ -32,4 +32,5 @@ list_waiting(Broker, Nodes) ->
                                                                              [queue_metrics, Queue])],
                   {messages_dlx, Count} <- Statistics, is_integer(Count), Count > 0},
     Ranked = lists:sort([{-Count, Vhost, Name} || {resource, Vhost, queue, Name} := Count <- Counts]),
-    [#{vhost => Vhost, queue => Name, count => -Count} || {Count, Vhost, Name} <- lists:sublist(Ranked, ?CAP)].
+    [#{vhost => Vhost, queue => Name, count => -Count}
+     || {Count, Vhost, Name} <- lists:sublist(Ranked, ?CAP)].

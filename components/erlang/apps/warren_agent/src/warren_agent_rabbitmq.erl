@@ -70,6 +70,7 @@ required_functions() ->
      {rabbit_networking, local_non_amqp_connections, 0},
      {rabbit_nodes, list_members, 0}, {rabbit_nodes, list_reachable, 0},
      {rabbit_policy, get, 2},
+     {rabbit_policy, name, 1},
      {rabbit_runtime_parameters, set_global, 3}, {rabbit_runtime_parameters, value, 3},
      {rabbit_runtime_parameters, value_global, 1},
      {rabbit_vhost, list_names, 0}].

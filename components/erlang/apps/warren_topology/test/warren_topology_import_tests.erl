@@ -45,7 +45,8 @@ a_queue_gets_its_own_policy_before_one_that_would_drop_its_messages_test() ->
     Policies = [policy(expiring, '.', 0, #{'message-ttl' => 1}),
                 policy(segments, '.', 0, #{'stream-max-segment-size-bytes' => 1}),
                 policy('warren.queue.old', '^old$', 100, #{'dead-letter-exchange' => x})],
-    Stages = warren_topology_import:split_into_stages(json(#{policies => Policies}), #{<<"v">> => [<<"old">>]}),
+    Existing = #{<<"v">> => [<<"old">>]},
+    Stages = warren_topology_import:split_into_stages(json(#{policies => Policies}), Existing),
     ?assertEqual([[<<"segments">>], [<<"warren.queue.old">>, <<"expiring">>]],
                  [[Name || #{<<"name">> := Name} <- Some] || #{<<"policies">> := Some} <- Stages]).
 

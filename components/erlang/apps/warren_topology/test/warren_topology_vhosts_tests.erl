@@ -34,7 +34,8 @@ a_vhost_with_messages_keeps_its_users_and_limits_and_no_link_test() ->
     ok = run(Broker, without([<<"reader">>])),
     ?assertEqual(["shop/admin", "shop/monitoring", "shop/packer", "shop/till"], names(Broker, permissions)),
     ?assertEqual(["vhost-limits/shop/limits"], names(Broker, parameters)),
-    ?assertEqual(["shop/warren.queue.orders.work", "shop/warren.unfetched"], names(Broker, policies)),
+    ?assertEqual(["shop/warren-default", "shop/warren.queue.orders.work", "shop/warren.unfetched"],
+                 names(Broker, policies)),
     ?assertEqual({["shop/orders.work"], [], []},
                  {names(Broker, queues), names(Broker, exchanges), names(Broker, bindings)}).
 
