@@ -26,4 +26,4 @@ other_policies_are_set_once_test_() ->
     [?_assertEqual([json(Keys)], list_imports(Arguments, Keys))
      || {Arguments, Keys} <- [{#{'x-queue-type' => quorum}, ?REFUSING},
                               {#{'x-queue-type' => classic, 'x-overflow' => 'reject-publish'}, ?REFUSING},
-                              {#{'x-queue-type' => classic}, (?REFUSING)#{overflow := 'drop-head'}}]].
+                              {#{'x-queue-type' => classic}, #{'max-length' => 10}}]].
