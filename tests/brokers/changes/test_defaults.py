@@ -145,6 +145,22 @@ def test_dead_letters_wait_until_their_exchange_has_a_route(broker, form):
     wait_for_value(lambda: count_ready(broker, "parked"), 10)
 
 
+def test_a_drained_dead_letter_queue_is_removed_with_its_source(broker):
+    vhost = {
+        "exchanges": {"dead": {"type": "fanout"}},
+        "queues": {"work": {"dead_letter_exchange": "dead"}, "parked": {}},
+        "bindings": [{"exchange": "dead", "queue": "parked"}],
+    }
+    apply_document(broker, render_document("components", vhost))
+    assert publish(broker, 1, "work") == 1
+    with broker.channel("shop") as channel:
+        channel.basic_reject(channel.basic_get("work")[0].delivery_tag, requeue=False)
+        wait_until(lambda: channel.basic_get("parked", auto_ack=True)[0])
+    wait_for_value(lambda: broker.evaluate(_COUNT_DEAD_LETTERS), 0)
+    apply_document(broker, render_document("components", {}))
+    assert broker.evaluate('length(rabbit_amqqueue:list(<<"shop">>))') == 0
+
+
 def test_a_policy_with_a_key_of_streams_limits_a_quorum_queue_too(broker):
     policies = {"all": define_policy({"max-age": "7D", "max-length": 10})}
     apply_document(broker, render_document("components", {"policies": policies}))

@@ -88,7 +88,7 @@ early_removals(#{stale := Stale, queues := Queues, vhosts := Vhosts}) ->
 remove_rest(Client, #{stale := Stale, queues := Queues, vhosts := Vhosts} = Plan, Pause) ->
     Logs = warren_topology_removal:read_log_ends(Client, maps:keys(Queues)),
     Queues =:= #{} orelse timer:sleep(Pause),
-    KeptQueues = remove_queues(Client, Plan, Logs),
+    KeptQueues = remove_queues(Client, Plan, Logs, Pause),
     KeptVhosts = #{Item => in_use || Item := _ <- Vhosts,
                                      warren_topology_vhosts:remove(Client, item_vhost(Item)) =:= kept},
     Deleted = [item_vhost(Item) || Item := _ <- Vhosts, not is_map_key(Item, KeptVhosts)],
@@ -102,27 +102,48 @@ remove_rest(Client, #{stale := Stale, queues := Queues, vhosts := Vhosts} = Plan
 
 %% All are judged before one is deleted, since dead letters may go in a circle. Then a queue goes before those
 %% that it dead-letters to, which have fewer needs: it may yet turn out not to be empty.
--spec remove_queues(warren_topology_http:client(), plan(), warren_topology_removal:logs()) -> reasons().
-remove_queues(Client, #{queues := Queues, deadlines := Deadlines}, Logs) ->
+-spec remove_queues(warren_topology_http:client(), plan(), warren_topology_removal:logs(),
+                    non_neg_integer()) -> reasons().
+remove_queues(Client, #{queues := Queues, deadlines := Deadlines}, Logs, Pause) ->
     Copies = #{Item => {until, Time} || Item := Time <- Deadlines,
                                         warren_topology_removal:remove_copy(Client, Item, Time) =:= kept},
     Others = maps:without(maps:keys(Deadlines), Queues),
     InUse = #{Item => in_use
               || Item := _ <- Others, warren_topology_removal:check_removable(Client, Item, Logs) =:= kept},
     Empty = lists:sort([{-length(Needs), Item} || Item := Needs <- Others, not is_map_key(Item, InUse)]),
-    lists:foldl(
-      fun({_, {_, Path} = Item}, Kept) ->
-              case [Source || {_, Source} = One := in_use <- Kept,
-                              lists:member(Item, maps:get(One, Queues))] of
-                  [] ->
-                      case warren_topology_removal:remove(Client, Item, Logs) of
-                          ok -> Kept;
-                          kept -> Kept#{Item => in_use}
-                      end;
-                  [Source | _] ->
-                      warren_topology_log:note(
-                        "KEPT queue ~ts, which is no longer declared: it gets the dead letters "
-                        "of ~ts.", [Path, Source]),
-                      Kept#{Item => dead_letters}
-              end
-      end, maps:merge(Copies, InUse), Empty).
+    remove_empty(Client, Queues, [Item || {_, Item} <- Empty], Logs, maps:merge(Copies, InUse), Pause).
+
+%% A deleted queue's worker for dead letters ends with it, and the queues that it published to note that in
+%% their logs, as they would a message. So these are judged anew once their logs are at rest.
+-spec remove_empty(warren_topology_http:client(), #{item() => [item()]}, [item()],
+                   warren_topology_removal:logs(), reasons(), non_neg_integer()) -> reasons().
+remove_empty(Client, Queues, Empty, Logs, KeptBefore, Pause) ->
+    Judged = lists:foldl(
+               fun(Item, SoFar) ->
+                       Sources = #{Why => Path || {_, Path} = One := Why <- SoFar,
+                                                  lists:member(Item, maps:get(One, Queues))},
+                       SoFar#{Item => remove_after_sources(Client, Item, Sources, Logs)}
+               end, KeptBefore, Empty),
+    Kept = #{Item => Why || Item := Why <- Judged, Why =/= removed, Why =/= later},
+    case [Item || Item <- Empty, map_get(Item, Judged) =:= later] of
+        [] -> Kept;
+        Later ->
+            timer:sleep(Pause),
+            AtRest = warren_topology_removal:read_log_ends(Client, Later),
+            timer:sleep(Pause),
+            remove_empty(Client, Queues, Later, AtRest, Kept, Pause)
+    end.
+
+%% Sources: for each fate of the queues that dead-letter to this one, the path of one of them.
+-spec remove_after_sources(warren_topology_http:client(), item(), #{term() => binary()},
+                           warren_topology_removal:logs()) -> removed | later | in_use | dead_letters.
+remove_after_sources(_, {_, Path}, #{in_use := Source}, _) ->
+    warren_topology_log:note("KEPT queue ~ts, which is no longer declared: it gets the dead letters of ~ts.",
+                             [Path, Source]),
+    dead_letters;
+remove_after_sources(_, _, Sources, _) when is_map_key(removed, Sources); is_map_key(later, Sources) -> later;
+remove_after_sources(Client, Item, _, Logs) ->
+    case warren_topology_removal:remove(Client, Item, Logs) of
+        ok -> removed;
+        kept -> in_use
+    end.
