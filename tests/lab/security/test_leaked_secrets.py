@@ -18,6 +18,7 @@ from tests.lab.conftest import warren
 from tests.lab.dev_stack import EMBEDDED, write_changed_project
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
+from tests.lab.waiting import poll_until
 from warren.clients.rabbitmq import Login, ManagementError, open_management
 from warren.components.shared.stack_outputs import StackOutputs, parse_stack_outputs
 
@@ -72,7 +73,10 @@ def test_a_raised_generation_makes_other_passwords_and_the_old_ones_are_refused(
         with pytest.raises(AMQPError):
             inside.channel()
         again = drained_stack.connect("east", "consumer")
-        done = warren("disconnect", "--user", "consumer", *EMBEDDED)
+        disconnect = ("disconnect", "--user", "consumer", *EMBEDDED)
+        # The management API lists a connection with its next statistics.
+        poll_until(lambda: "east: 1 open" in warren(*disconnect, "--dry-run").stdout)
+        done = warren(*disconnect)
         assert (done.returncode, done.stdout) == (0, "east: 1 closed\nwest: 0 closed\n"), (
             done.stderr
         )
