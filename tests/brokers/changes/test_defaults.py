@@ -152,11 +152,18 @@ def test_a_drained_dead_letter_queue_is_removed_with_its_source(broker):
         "bindings": [{"exchange": "dead", "queue": "parked"}],
     }
     apply_document(broker, render_document("components", vhost))
+
+    def read_statistics():
+        """The Job judges by these, and they lag behind the queues."""
+        return [broker.get("queues", "shop", name).get("messages") for name in ("work", "parked")]
+
     assert publish(broker, 1, "work") == 1
+    wait_for_value(read_statistics, [1, 0])
     with broker.channel("shop") as channel:
         channel.basic_reject(channel.basic_get("work")[0].delivery_tag, requeue=False)
-        wait_until(lambda: channel.basic_get("parked", auto_ack=True)[0])
-    wait_for_value(lambda: broker.evaluate(_COUNT_DEAD_LETTERS), 0)
+        wait_for_value(read_statistics, [0, 1])
+        assert channel.basic_get("parked", auto_ack=True)[0]
+    wait_for_value(read_statistics, [0, 0])
     apply_document(broker, render_document("components", {}))
     assert broker.evaluate('length(rabbit_amqqueue:list(<<"shop">>))') == 0
 
