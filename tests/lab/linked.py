@@ -63,8 +63,8 @@ class Links(Estate):
             config["warren:dr"]["replicate"],
         )  # these links, and no others
         shop = config["warren:topology"]["vhosts"][VHOST]
-        # Links take from it.
-        shop["queues"][QUEUE]["delivery_limit"] = -1
+        # Links take from it, and fill it together with the stream. So it has no limits.
+        shop["queues"][QUEUE] = {"delivery_limit": -1}
         # Nothing fills it but the links.
         shop["queues"][SIDE] = {}
         shop["exchanges"][SIDE] = {"type": "fanout"}
