@@ -138,14 +138,14 @@ def _verify_backup(
     *,
     as_json: bool,
 ) -> None:
-    from warren.maintain.backup import contents, storage, text, times
+    from warren.maintain.backup import contents, reading, storage, text, times
     from warren.maintain.backup.verify import verify_backup
 
     source, place = regions
     wanted = contents.RestoreRequest(source, times.parse_time(at or times.LATEST))
     region = LiveRegion(outputs, place, directory)
     with storage.open_storage(outputs, directory, place, print_progress) as stored:
-        restored = contents.read_contents(stored, wanted)
+        restored = reading.read_contents(stored, wanted)
         differences = verify_backup(region, restored, print_progress)
     if as_json:
         print_json(

@@ -105,7 +105,7 @@ def restore(
 
     Example: warren restore --at 2026-12-21T03:00Z --queue orders.work --dry-run
     """
-    from warren.maintain.backup import contents, other_stack, storage, text, times
+    from warren.maintain.backup import contents, other_stack, reading, storage, text, times
     from warren.maintain.backup.delivery import AGAIN
     from warren.maintain.backup.restore import Restore, RestoreOptions
 
@@ -133,7 +133,7 @@ def restore(
     with storage.open_storage(
         outputs, directory, region.name, print_progress, repository
     ) as stored:
-        backed_up = contents.read_contents(stored, wanted)
+        backed_up = reading.read_contents(stored, wanted)
         if repository is not None:
             other_stack.leave_out_links(backed_up, wanted.queues)
             source = f"{repository}-{source}"

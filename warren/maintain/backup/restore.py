@@ -24,6 +24,7 @@ from warren.components.shared.quantities import format_size
 from warren.errors import WarrenError
 from warren.maintain.backup import definitions, other_stack
 from warren.maintain.backup.contents import BackupContents, QueueCount
+from warren.maintain.backup.copies.delivery import deliver_selection
 from warren.maintain.backup.replica_delivery import deliver_queue
 from warren.project.polling import poll
 from warren.project.progress import Progress
@@ -125,10 +126,10 @@ class Restore:
             yield f"'{into}' is not a name for an application's queue. Choose another for --into."
         elif len(self.contents.counts) != 1:
             yield "--into takes the messages of one queue. Name it with --queue."
-        else:
-            yield from {
-                text for item in self.contents.selections for text in item.list_redirect_obstacles()
-            }
+        elif any(
+            route.ends_at_alternate for item in self.contents.selections for route in item.starts
+        ):
+            yield "An alternate exchange distributes these messages. Restore them without --into."
 
     def _list_queue_obstacles(self) -> Iterator[str]:
         for vhost, name in self._queues:
@@ -232,7 +233,12 @@ class Restore:
             for key in self.held if self.options.replace else ():
                 management.delete(api_path("queues", *key, "contents"))
         for selection in self.contents.selections:
-            selection.restore(self.region, self.options.into, progress)
+            vhost = selection.vhost
+            progress(f"restoring messages of exchange {selection.exchange} in vhost {vhost}")
+            routed = deliver_selection(
+                self.region, vhost, selection, lambda _: self.options.into, progress
+            )
+            self.contents.record_routes(vhost, routed)
         for queue in self.contents.queues:
             progress(f"restoring messages of queue {queue.name} in vhost {queue.vhost}")
             target = (queue.vhost, self.options.into or queue.name)

@@ -16,6 +16,8 @@ from warren.components.shared.json_types import JsonMapping
 from warren.errors import WarrenError
 from warren.maintain.backup import definitions
 from warren.maintain.backup.contents import BackupContents
+from warren.maintain.backup.copies.delivery import deliver_selection
+from warren.maintain.backup.copies.point_in_time import Selection
 from warren.maintain.backup.delivery import decode_properties, make_scratch_name, open_channel
 from warren.maintain.backup.history import SavedQueue
 from warren.maintain.backup.replica_delivery import deliver_queue
@@ -57,7 +59,9 @@ def verify_backup(region: LiveRegion, contents: BackupContents, progress: Progre
             found += _restore_and_compare_definitions(region, scratch, saved)
             for selection in contents.selections:
                 if selection.vhost == vhost:
-                    found += selection.verify(region, scratch, progress)
+                    found += _restore_and_compare_copy(
+                        region, scratch, selection, contents, progress
+                    )
             for queue in contents.queues:
                 if queue.vhost == vhost:
                     found += _restore_and_compare_queue(region, scratch, queue, contents, progress)
@@ -102,15 +106,45 @@ def _restore_and_compare_queue(
             continue
         properties = decode_properties(message.properties)
         if properties.expiration is None:
-            saved[digest_message(message.key, properties, message.body)] += 1
+            saved[_digest_message(message.key, properties, message.body)] += 1
     with open_channel(region, scratch) as channel:
         channel.basic_qos(prefetch_count=200)
-        consumed = Counter(consume_digests(channel, name, confirmed))
+        consumed = Counter(_consume_digests(channel, name, confirmed))
     if missing := (saved - consumed).total() + max(0, others - (consumed - saved).total()):
         yield f"After a restore, {missing:,} messages of queue {queue.name} are missing or differ."
 
 
-def consume_digests(channel: BlockingChannel, queue: str, count: int) -> Iterable[bytes]:
+def _restore_and_compare_copy(
+    region: LiveRegion,
+    scratch: str,
+    selection: Selection,
+    contents: BackupContents,
+    progress: Progress,
+) -> Iterator[str]:
+    queues = {route: make_scratch_name("verify") for route in selection.starts}
+    with region.management() as management:
+        for name in queues.values():
+            management.put(api_path("queues", scratch, name), {"durable": True})
+    routed = deliver_selection(region, scratch, selection, queues.get, progress)
+    contents.record_routes(selection.vhost, routed)
+    saved = {route: Counter[bytes]() for route in queues}
+    for route, message in selection.read_messages():
+        # One with a time to live may be gone before it is read.
+        if message.decoded_properties.expiration is None:
+            saved[route][
+                _digest_message(message.key, message.decoded_properties, message.body)
+            ] += 1
+    with open_channel(region, scratch) as channel:
+        channel.basic_qos(prefetch_count=200)
+        for route, name in queues.items():
+            if missing := saved[route] - Counter(_consume_digests(channel, name, routed[route])):
+                yield (
+                    f"After a restore, {missing.total():,} messages of queue {', '.join(route.queues)} "
+                    "are missing or differ."
+                )
+
+
+def _consume_digests(channel: BlockingChannel, queue: str, count: int) -> Iterable[bytes]:
     """Consumes up to `count` messages, and yields the digest of each."""
     deliveries = channel.consume(queue, inactivity_timeout=_SILENT_SECONDS)
     for _, (method, properties, body) in zip(range(count), deliveries, strict=False):
@@ -118,11 +152,11 @@ def consume_digests(channel: BlockingChannel, queue: str, count: int) -> Iterabl
             break
         # pika's types allow None for the fields of a frame that has not been decoded yet.
         channel.basic_ack(cast("int", method.delivery_tag))
-        yield digest_message(cast("str | bytes", method.routing_key), properties, body)
+        yield _digest_message(cast("str | bytes", method.routing_key), properties, body)
     channel.cancel()
 
 
-def digest_message(key: str | bytes, properties: pika.BasicProperties, body: bytes) -> bytes:
+def _digest_message(key: str | bytes, properties: pika.BasicProperties, body: bytes) -> bytes:
     """Ignores the order of headers, which RabbitMQ may sort."""
     fields = {**vars(properties), "headers": sorted(map(repr, (properties.headers or {}).items()))}
     encoded = key.encode() if isinstance(key, str) else key

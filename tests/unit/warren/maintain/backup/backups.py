@@ -3,25 +3,17 @@
 import hashlib
 import json
 import struct
+from pathlib import Path
 
 from warren.clients.streams import ExecResult
-from warren.components.legacy.copies.replay_routes import build_replay_routes
-from warren.components.settings.models.topology.vhost import Vhost
-from warren.maintain.backup import contents
+from warren.maintain.backup import contents, reading
 from warren.maintain.backup.repository import Repository
 
 COPY = {"source": "east", "vhost": "shop", "exchange": "orders", "stream": "copy"}
-SHOP = Vhost.model_validate(
-    {
-        "exchanges": {"orders": {"type": "topic"}},
-        "queues": {"work": {}, "slow": {}},
-        "bindings": [
-            {"exchange": "orders", "queue": "work", "routing_key": "#"},
-            {"exchange": "orders", "queue": "slow", "routing_key": "slow.*"},
-        ],
-    }
-)
-ROUTES = build_replay_routes("east", "orders", ["work", "slow"], SHOP, [])
+STORED = Path(__file__).parent / "copies" / "stored"
+"""The files and tags of two snapshots, as the backup of 14edfc7e wrote them."""
+ROUTES = json.loads((STORED / "format-1/copies.json").read_text())["copies"][0]["routes"]
+"""From the topic exchange `orders`: `#` to the queue `work`, and `slow.*` to `slow`."""
 
 
 def beat(time, holes=(), **held):
@@ -86,6 +78,6 @@ class Backups:
 
     def at(self, time, *queues, **wanted):
         wanted = {"definitions": False} | wanted
-        return contents.read_contents(
+        return reading.read_contents(
             self, contents.RestoreRequest("east", time and time * 1000, queues, **wanted)
         )

@@ -37,7 +37,7 @@ def east(backups, monkeypatch):
         "cli.restore.load_outputs": known,
         "cli.restore.LiveRegion": found,
         "maintain.backup.storage.open_storage": contextlib.nullcontext(backups),
-        "legacy.copies.backup.delivery.open_channel": contextlib.nullcontext(found.channel),
+        "maintain.backup.copies.delivery.open_channel": contextlib.nullcontext(found.channel),
     }.items():
         monkeypatch.setattr(f"warren.{name}", lambda *_, value=value: value)
     return found

@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import Any
 
 from warren.errors import WarrenError
-from warren.legacy.copies.backup.records import CopyRecord, read_records
-from warren.legacy.copies.backup.routing import Route
+from warren.maintain.backup.copies.records import CopyRecord, read_records
+from warren.maintain.backup.copies.routing import Route
 from warren.maintain.backup.repository import Repository, Snapshot
 from warren.maintain.backup.times import format_time
 

@@ -7,10 +7,16 @@ from datetime import UTC, datetime
 
 import pytest
 
-from tests.lab.copies.backups import BY_HAND, UNACKNOWLEDGED, URGENT, BackedUp, build_message
 from tests.lab.fenced import running_stack
 from tests.lab.kube import delete_pod, region_cluster
 from tests.lab.messaging import QUEUE, VHOST
+from tests.lab.replication_shapes.backups import (
+    BY_HAND,
+    UNACKNOWLEDGED,
+    URGENT,
+    BackedUp,
+    build_message,
+)
 from tests.lab.waiting import poll_until
 from warren.clients.objects import ObjectRef
 from warren.clients.stack.region import api_path
@@ -33,22 +39,19 @@ def stack(tmp_path_factory):
             stack.apply(region, "Secret", "s3", stringData=stack.keys)
         with stack.management() as management:
             management.post("/api/definitions", BY_HAND)
-        stack.copied_until(time.time())
         stack.send(range(2000))
         stack.take(QUEUE, 2000)
-        stack.copied_until(time.time())
-        stack.copied_until(time.time() + 5)
         stack.send(range(2000, 6000))
-        stack.copied_until(time.time())
+        stack.wait_until_replicated("west", "east")
         stack.answer("backup")
         stack.send(range(6000, 10_000))
         stack.take(QUEUE, 2000, lambda number: number not in UNACKNOWLEDGED)
         poll_until(lambda: stack.held()[QUEUE] == len(UNACKNOWLEDGED), stack.held)
-        stack.copied_until(time.time() + 3)
+        stack.wait_until_replicated("west", "east")
         stack.moment, stack.definitions = datetime.now(UTC).isoformat(), stack.exported()
-        stack.copied_until(time.time())
+        stack.wait_until_replicated("west", "east")
         stack.send(range(10_000, 10_100))
-        stack.copied_until(time.time())
+        stack.wait_until_replicated("west", "east")
         stack.answer("backup", "--region", "west")
         yield stack
 
@@ -90,16 +93,19 @@ def in_the_pod(stack):
 def read_refusal(stack, *options):
     """Why a restore that would purge the queues does not happen."""
     before = stack.held()
-    done = stack.run("restore", "--to", stack.moment, "--no-definitions", "--yes", *options)
+    done = stack.run("restore", "--at", stack.moment, "--no-definitions", "--yes", *options)
     assert done.returncode == 1, done.stdout + done.stderr
     assert "Nothing was changed" in done.stderr
     assert stack.held()[QUEUE] == before[QUEUE] > 0
     return done.stdout + done.stderr
 
 
-def test_backups_are_incremental_and_encrypted(stack):
+def test_backups_hold_each_waiting_message_encrypted(stack):
     listed = stack.answer("backup", "list", "--region", "west")["backups"]["west"]
-    assert [item["messages"] for item in listed[:2]] == [6000, 4100]
+    assert [item["messages"] for item in listed[:2]] == [
+        4000 + 600,
+        len(UNACKNOWLEDGED) + 100 + 1010,
+    ]
     stored = b"".join(file.read_bytes() for file in files(stack, "data"))
     assert stored
     assert b"confidential" not in stored
@@ -107,7 +113,7 @@ def test_backups_are_incremental_and_encrypted(stack):
 
 def test_verify_restores_into_a_scratch_vhost_and_leaves_nothing(stack):
     before = stack.exported("west")
-    found = stack.answer("backup", "verify", "--to", stack.moment)
+    found = stack.answer("backup", "verify", "--at", stack.moment)
     assert found["differences"] == []
     assert counts(found)[URGENT]["restored"] == 1000
     assert stack.exported("west") == before
@@ -115,7 +121,7 @@ def test_verify_restores_into_a_scratch_vhost_and_leaves_nothing(stack):
 
 def test_restore_into_another_queue_leaves_the_original(stack):
     before = stack.held()[URGENT]
-    stack.answer("restore", "--to", stack.moment, "--queue", URGENT, "--into", "beside", "--yes")
+    stack.answer("restore", "--at", stack.moment, "--queue", URGENT, "--into", "beside", "--yes")
     assert numbers(stack.take("beside", 1000)) == list(range(0, 10_000, 10))
     assert stack.held()[URGENT] == before
     with stack.management() as management:
@@ -124,7 +130,7 @@ def test_restore_into_another_queue_leaves_the_original(stack):
 
 def test_queues_that_hold_messages_need_replace(stack):
     assert f"Queue {QUEUE} in vhost {VHOST} holds" in read_refusal(stack)
-    stack.answer("restore", "--to", stack.moment, "--queue", URGENT, "--replace", "--yes")
+    stack.answer("restore", "--at", stack.moment, "--queue", URGENT, "--replace", "--yes")
     poll_until(lambda: stack.held()[URGENT] == 1000, stack.held)
 
 
@@ -152,7 +158,7 @@ def test_a_backup_of_a_newer_warren_is_refused(stack):
         tags = f"warren,time={time.time() * 1000:.0f},needs=0,messages=0"
         run(f"""echo '{{"format": 3}}' > manifest.json; {RESTIC_PATH} backup . --tag {tags}""")
         try:
-            assert "too new" in read_refusal(stack, "--replace", "--to", "latest")
+            assert "too new" in read_refusal(stack, "--replace", "--at", "latest")
         finally:
             run(f"{RESTIC_PATH} forget latest")
 
@@ -165,18 +171,16 @@ def test_a_region_that_lost_its_volumes_comes_back_as_it_was(stack):
     poll_until(lambda: stack.fence("east")["open"] and stack.held()[QUEUE] == 0, stack.held)
     assert "by hand" not in json.dumps(stack.exported())
 
-    before = counts(stack.answer("restore", "--to", stack.moment, "--dry-run"))[QUEUE]
+    before = counts(stack.answer("restore", "--at", stack.moment, "--dry-run"))[QUEUE]
     assert stack.held()[QUEUE] == 0
-    after = counts(stack.answer("restore", "--to", stack.moment, "--yes"))[QUEUE]
+    after = counts(stack.answer("restore", "--at", stack.moment, "--yes"))[QUEUE]
 
     assert stack.exported() == stack.definitions
     poll_until(lambda: stack.held()[QUEUE] == after["restored"], stack.held)
     restored = numbers(stack.take(QUEUE, after["restored"]))
-    assert restored == list(range(restored[0], 10_000))
-    assert 2000 <= restored[0] <= min(UNACKNOWLEDGED)
+    assert restored == sorted(UNACKNOWLEDGED)
     assert before["unacknowledged"] == len(UNACKNOWLEDGED)
-    assert before["besides"] == after["besides"] == len(set(restored) - UNACKNOWLEDGED)
-    print(f"{len(UNACKNOWLEDGED)} unacknowledged messages restored, {after['besides']} besides")
+    assert before["besides"] == after["besides"] == 0
 
 
 def test_the_cron_job_backs_up_to_a_volume_and_deletes_old_backups(stack):
@@ -198,5 +202,6 @@ def test_the_cron_job_backs_up_to_a_volume_and_deletes_old_backups(stack):
     )
     listed = stack.answer("backup", "list", "--region", "west")["backups"]["west"]
     # The last of the old ones has the state of 14 days ago, and may need the one before it.
-    assert (listed[0]["time"], listed[2]["messages"]) == ("1970-01-01T02:00:00Z", 10_100)
+    assert [item["time"] for item in listed[:2]] == ["1970-01-01T02:00:00Z", "1970-01-01T03:00:00Z"]
+    assert listed[2]["messages"] >= stack.held()[URGENT] > 0
     poll_until(lambda: "\nwarren_backup_timestamp_seconds 1" in stack.page("west", "/metrics")[1])

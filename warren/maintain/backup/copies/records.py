@@ -1,4 +1,4 @@
-"""The records in a backup's file of messages, as `warren_copies_backup_stream.erl` writes them."""
+"""The records in a backup's file of messages. docs/backup.md has their format."""
 
 from __future__ import annotations
 

@@ -10,14 +10,13 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from warren.components.shared.json_types import JsonMapping
-from warren.legacy.copies.backup.records import CopyRecord
+from warren.maintain.backup.copies.records import CopyRecord
 
 _KNOWN = ("direct", "fanout", "headers", "topic")
 
 
 class Route:
-    """The exchanges and bindings from a copied exchange to a queue
-    (`components/legacy/copies/replay_routes.py`).
+    """The exchanges and bindings from a copied exchange to a queue, as `copies.json` has them.
 
     Attributes:
         queues: one; or all behind an exchange that distributes messages among them.

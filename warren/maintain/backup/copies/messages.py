@@ -1,69 +1,17 @@
-"""Finds, restores and verifies the backed-up messages of standby copies."""
+"""Finds and counts the backed-up messages of standby copies."""
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
-from warren.clients.stack.region import LiveRegion, api_path
 from warren.errors import WarrenError
-from warren.legacy.copies.backup.delivery import deliver_selection
-from warren.legacy.copies.backup.point_in_time import Selection, download_selection
-from warren.legacy.copies.backup.routing import Route
 from warren.maintain.backup.contents import BackupContents, QueueCount, RestoreRequest
-from warren.maintain.backup.delivery import make_scratch_name, open_channel
+from warren.maintain.backup.copies.point_in_time import Selection, download_selection
+from warren.maintain.backup.copies.routing import Route
 from warren.maintain.backup.repository import Repository, Snapshot
-from warren.maintain.backup.verify import consume_digests, digest_message
-from warren.project.progress import Progress
 
 
-class SavedCopy:
-    """The selected messages of one copy (`warren.maintain.backup.contents.SavedMessages`)."""
-
-    def __init__(self, selection: Selection, contents: BackupContents) -> None:
-        self.selection, self.vhost, self._counts = selection, selection.vhost, contents.counts
-
-    def list_redirect_obstacles(self) -> Iterator[str]:
-        if any(route.ends_at_alternate for route in self.selection.starts):
-            yield "An alternate exchange distributes these messages. Restore them without --into."
-
-    def restore(self, region: LiveRegion, into: str | None, progress: Progress) -> None:
-        progress(f"restoring messages of exchange {self.selection.exchange} in vhost {self.vhost}")
-        self._record_restored(
-            deliver_selection(region, self.vhost, self.selection, lambda _: into, progress)
-        )
-
-    def verify(self, region: LiveRegion, scratch: str, progress: Progress) -> Iterator[str]:
-        selection = self.selection
-        queues = {route: make_scratch_name("verify") for route in selection.starts}
-        with region.management() as management:
-            for name in queues.values():
-                management.put(api_path("queues", scratch, name), {"durable": True})
-        routed = deliver_selection(region, scratch, selection, queues.get, progress)
-        self._record_restored(routed)
-        saved = {route: Counter[bytes]() for route in queues}
-        for route, message in selection.read_messages():
-            # One with a time to live may be gone before it is read.
-            if message.decoded_properties.expiration is None:
-                saved[route][
-                    digest_message(message.key, message.decoded_properties, message.body)
-                ] += 1
-        with open_channel(region, scratch) as channel:
-            channel.basic_qos(prefetch_count=200)
-            for route, name in queues.items():
-                if missing := saved[route] - Counter(consume_digests(channel, name, routed[route])):
-                    yield (
-                        f"After a restore, {missing.total():,} messages of queue {', '.join(route.queues)} "
-                        "are missing or differ."
-                    )
-
-    def _record_restored(self, routed: Mapping[Route, int]) -> None:
-        for route, number in routed.items():
-            count = self._counts[self.vhost, route.queues]
-            count.restored = (count.restored or 0) + number
-
-
-def add_saved_messages(
+def add_copied_messages(
     found: BackupContents, repository: Repository, snapshot: Snapshot, wanted: RestoreRequest
 ) -> bool:
     """Adds the wanted messages to `found`. Returns whether the snapshot has copies of their region."""
@@ -116,7 +64,7 @@ def _add_selection(found: BackupContents, selection: Selection) -> None:
         count = found.counts[selection.vhost, route.queues]
         count.selected += 1
         count.bytes += len(message.body)
-    found.selections.append(SavedCopy(selection, found))
+    found.selections.append(selection)
     found.notes += selection.notes
     found.gaps += selection.gaps
 

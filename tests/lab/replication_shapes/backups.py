@@ -4,11 +4,11 @@ import json
 
 import pika
 
-from tests.lab.copies.estate import Copied
-from tests.lab.copies.s3_server import BUCKET, s3_server
+from tests.lab.conftest import warren
+from tests.lab.fenced import ARGUMENTS, Roles
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import EXCHANGE, VHOST
-from tests.lab.waiting import poll_until
+from tests.lab.replication_shapes.s3_server import BUCKET, s3_server
 from warren.clients.objects import make_reference
 from warren.clients.stack.region import LiveRegion, list_queues
 from warren.lab.images import DEFAULT_RABBITMQ
@@ -68,7 +68,7 @@ def build_message(number):
     return f"order.{number % 3}", properties, b"confidential\xff\0%d" % number
 
 
-class BackedUp(Copied):
+class BackedUp(Roles):
     """`moment` is the time to restore to, and `definitions` those of east then."""
 
     def __init__(self, directory, cleanup):
@@ -82,7 +82,6 @@ class BackedUp(Copied):
         config["warren:lab"]["restic"] = True
         image = {"image": "lab.local/restic:1", "image_pull_policy": "Never"}
         config["warren:backup"] = self.backup | image
-        config["warren:dr"]["copies"] = [{"vhost": VHOST, "exchanges": f"^{EXCHANGE}$"}]
         shop = config["warren:topology"]["vhosts"][VHOST]
         shop["exchanges"]["by.header"] = {"type": "headers", "internal": True}
         shop["queues"][URGENT] = {}
@@ -100,6 +99,9 @@ class BackedUp(Copied):
         metadata = {"name": name, "namespace": self.outputs.namespace}
         body = {"apiVersion": "v1", "kind": kind, "metadata": metadata, **content}
         region_cluster(self, region).apply(make_reference(body), body)
+
+    def run(self, *command):
+        return warren(*command, *ARGUMENTS, cwd=self.directory)
 
     def answer(self, *command):
         done = self.run(*command, "--json")
@@ -152,13 +154,3 @@ class BackedUp(Copied):
                 if acknowledging(int(properties.message_id)):
                     channel.basic_ack(method.delivery_tag)
         return found
-
-    def copied_until(self, moment):
-        """Waits until west has watermarks that east has sent after a time."""
-
-        def sent():
-            state = LiveRegion(self.outputs, "west", self.directory).fetch_agent_state() or {}
-            times = [state["now"] / 1000 - item["age_seconds"] for item in state.get("marks", ())]
-            return min(times, default=0)
-
-        poll_until(lambda: sent() > moment)

@@ -1,20 +1,17 @@
 """Which messages a restore takes from the backups, and when it says that some are missing."""
 
-import json
 from dataclasses import replace
 
 import pytest
 
-from tests.support.paths import ROOT
 from tests.unit.warren.maintain.backup.backups import beat
 from warren.clients.streams import ExecResult
 from warren.errors import WarrenError
-from warren.legacy.copies.backup.records import CopyRecord, read_records
 from warren.maintain.backup import times
 
 
 def taken(contents, queue):
-    (selection,) = (saved.selection for saved in contents.selections)
+    (selection,) = contents.selections
     return [
         item.body.decode() for route, item in selection.read_messages() if queue in route.queues
     ]
@@ -167,15 +164,6 @@ def test_a_damaged_snapshot_is_passed_over_only_on_request(backups):
     with pytest.raises(WarrenError, match="damaged"):
         backups.at(51)
     assert taken(backups.at(51, partial=True), "slow") == ["slow.1"]
-
-
-def test_records_are_read_as_erlang_writes_them(tmp_path):
-    shared = json.loads((ROOT / "tests/golden/erlang/backup-record.json").read_text())
-    (tmp_path / "file").write_bytes(bytes.fromhex(shared["hex"]))
-    key, body = shared["key"].encode(), shared["body"].encode()
-    assert list(read_records(tmp_path / "file")) == [
-        CopyRecord(False, shared["offset"], key, b"\0\0", body)
-    ]
 
 
 def test_time_formats_are_parsed_and_a_zone_is_required():

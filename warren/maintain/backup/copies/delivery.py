@@ -12,8 +12,8 @@ from pika.adapters.blocking_connection import BlockingChannel
 
 from warren.clients.stack.region import LiveRegion, api_path
 from warren.clients.stack.temporary import delete_afterwards
-from warren.legacy.copies.backup.point_in_time import Selection
-from warren.legacy.copies.backup.routing import Route
+from warren.maintain.backup.copies.point_in_time import Selection
+from warren.maintain.backup.copies.routing import Route
 from warren.maintain.backup.definitions import import_objects
 from warren.maintain.backup.delivery import make_scratch_name, open_channel
 from warren.project.progress import Progress

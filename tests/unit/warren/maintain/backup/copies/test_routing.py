@@ -3,16 +3,27 @@
 import pika
 import pytest
 
-from warren.components.legacy.copies.replay_routes import build_replay_routes
-from warren.components.settings.models.topology.vhost import Vhost
-from warren.legacy.copies.backup.records import CopyRecord
-from warren.legacy.copies.backup.routing import Route
+from warren.maintain.backup.copies.records import CopyRecord
+from warren.maintain.backup.copies.routing import Route
 
 
 def route(exchanges, *bindings):
-    vhost = {"exchanges": exchanges, "queues": {"q": {}, "other": {}}, "bindings": list(bindings)}
-    (found,) = build_replay_routes("east", "x", ["q"], Vhost.model_validate(vhost), [])
-    return Route(found)
+    """From the exchange `x` to the queue `q`."""
+    return Route({"queues": ["q"], "entry": "x", "exchanges": exchanges, "bindings": bindings})
+
+
+def exchange(name, kind, arguments=None):
+    return {"name": name, "type": kind, "arguments": arguments or {}}
+
+
+def binding(source, destination, key, arguments=None):
+    return {
+        "source": source,
+        "destination": destination,
+        "destination_type": "queue" if destination == "q" else "exchange",
+        "routing_key": key,
+        "arguments": arguments or {},
+    }
 
 
 def message(key="", **headers):
@@ -34,7 +45,7 @@ def message(key="", **headers):
     ],
 )
 def test_routing_keys_match_as_in_rabbitmq(kind, pattern, taken, others):
-    found = route({"x": {"type": kind}}, {"exchange": "x", "queue": "q", "routing_key": pattern})
+    found = route([exchange("x", kind)], binding("x", "q", pattern))
     assert [key for key in (*taken, *others) if found.is_taken_by(message(key))] == taken
     assert found.is_taken_by(message("else.where", CC=taken))
 
@@ -45,17 +56,20 @@ def test_routing_keys_match_as_in_rabbitmq(kind, pattern, taken, others):
 )
 def test_header_bindings_match_as_in_rabbitmq(mode, taken):
     every = {"a": 1, "b": "two", "x-c": True}
-    binding = {"exchange": "x", "queue": "q", "arguments": {"x-match": mode, **every}}
-    found = route({"x": {"type": "headers"}}, binding)
+    found = route([exchange("x", "headers")], binding("x", "q", "", {"x-match": mode, **every}))
     sent = [every, {"a": 1, "b": b"two"}, {"a": 1, "b": "else"}, {"x-c": True}, {}]
     assert [at for at, headers in enumerate(sent) if found.is_taken_by(message(**headers))] == taken
 
 
 def test_alternate_exchange_gets_unrouted_messages():
     found = route(
-        {"x": {"type": "direct", "alternate_exchange": "rest"}, "rest": {"type": "fanout"}},
-        {"exchange": "x", "queue": "other", "routing_key": "theirs"},
-        {"exchange": "rest", "queue": "q"},
+        [
+            exchange("sink", "fanout"),
+            exchange("rest", "fanout"),
+            exchange("x", "direct", {"alternate-exchange": "rest"}),
+        ],
+        binding("x", "sink", "theirs"),
+        binding("rest", "q", "#"),
     )
     assert (found.is_taken_by(message("theirs")), found.is_taken_by(message("else"))) == (
         False,

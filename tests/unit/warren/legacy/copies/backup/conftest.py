@@ -1,3 +1,0 @@
-from tests.unit.warren.maintain.backup.conftest import backups
-
-__all__ = ["backups"]

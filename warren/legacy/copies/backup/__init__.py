@@ -1,1 +1,0 @@
-"""Restores messages from the backups of standby copies."""
