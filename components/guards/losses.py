@@ -15,8 +15,10 @@ from warren.components.settings.models.clouds import registry
 from warren.components.settings.rabbitmq.images import find_oldest_upgradable_series
 from warren.components.settings.values import parse_quantity
 from warren.components.shared.argument_names import is_stack_shaped, name_key, name_source
+from warren.components.shared.broker_count import count_most_brokers
 from warren.components.shared.kubernetes.workload import COMPONENT
 from warren.components.shared.names.cluster import read_cluster_domain
+from warren.components.shared.replacing_fields import CLAIM_TEMPLATES, list_replacing_fields
 from warren.components.state.resources import (
     AUTOSCALER,
     CLUSTER,
@@ -39,11 +41,7 @@ _CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"
 LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
 _REGIONS = {REGION, CLUSTER}
 
-_NAMES = ("metadata.name", "metadata.namespace")
-_IMMUTABLE = {
-    NAMESPACE: _NAMES,
-    STATEFUL_SET: (*_NAMES, "spec.serviceName", "spec.podManagementPolicy", "spec.selector"),
-    _CLAIM: (*_NAMES, "spec.storageClassName", "spec.accessModes"),
+_REPLACING_INPUTS = {
     PASSWORD: ("length", "special"),
     "tls:index/privateKey:PrivateKey": ("algorithm", "ecdsaCurve"),
     ROOT_CERTIFICATE: (
@@ -53,7 +51,7 @@ _IMMUTABLE = {
         "allowedUses",
     ),
 }
-"""The properties whose change replaces a resource that holds data or a secret."""
+"""The properties whose change replaces a secret."""
 
 _Plan = Mapping[ResourceKey, PlannedResource]
 _Outputs = Mapping[str, Any]
@@ -103,7 +101,9 @@ def _describe_destruction(key: ResourceKey, outputs: _Outputs, new: PlannedResou
     """Returns "deleted", or "replaced" with the reason; "" if the resource stays."""
     if new is None:
         return "deleted"
-    for path in _IMMUTABLE.get(key.type, ()):
+    for path in _REPLACING_INPUTS.get(key.type) or list_replacing_fields(key.type):
+        if path == CLAIM_TEMPLATES:
+            continue  # Kubernetes adds defaults to them, and rewrites their sizes
         current, wanted = (read_property(side, *path.split(".")) for side in (outputs, new.inputs))
         if current is not None and _has_changed(current, wanted):
             current = int(current) if isinstance(current, float) else current
@@ -113,7 +113,7 @@ def _describe_destruction(key: ResourceKey, outputs: _Outputs, new: PlannedResou
                 else " changes"
             )
             return f"replaced, since {path}{values}"
-    if "spec.volumeClaimTemplates" not in new.ignored and _has_other_storage(outputs, new):
+    if CLAIM_TEMPLATES not in new.ignored and _has_other_storage(outputs, new):
         return "replaced, since its volume's class or size changes"
     return ""
 
@@ -284,16 +284,11 @@ def _compare_broker_counts(
     key: ResourceKey, deployed: DeployedResources, planned: _Plan
 ) -> tuple[int, int]:
     scaler = ResourceKey((*key.types[:-1], AUTOSCALER), key.name)
+    planned_scaler = planned[scaler].inputs if scaler in planned else None
     return (
-        _count_brokers(deployed[key], deployed.get(scaler)),
-        _count_brokers(planned[key].inputs, planned[scaler].inputs if scaler in planned else None),
+        count_most_brokers(deployed[key], deployed.get(scaler), read_property),
+        count_most_brokers(planned[key].inputs, planned_scaler, read_property),
     )
-
-
-def _count_brokers(stateful_set: _Outputs, scaler: _Outputs | None) -> int:
-    """Returns the highest number of brokers that may be running, since an autoscaler may have added some."""
-    most = read_property(scaler, "spec", "maxReplicas")
-    return int(most or read_property(stateful_set, "spec", "replicas") or 0)
 
 
 def _parse_series(text: str) -> list[int]:

@@ -21,6 +21,7 @@ from warren.components.rabbitmq.broker.names import (
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.values import parse_quantity
+from warren.components.shared.broker_count import count_most_brokers
 from warren.components.shared.context import Context
 from warren.components.state.deployed import (
     get_known_state,
@@ -91,10 +92,9 @@ class _DeployedBrokers:
     def differs_from(self, settings: Broker, storage_class: pulumi.Input[str] | None) -> bool:
         count = self._read_spec("replicas")
         cookie = self._read_annotation(COOKIE_ANNOTATION)
-        scaler = read_property(read_broker_part(AUTOSCALER, self.name), "spec")
-        least, most = (
-            read_property(scaler, key) or count for key in ("minReplicas", "maxReplicas")
-        )
+        scaler = read_broker_part(AUTOSCALER, self.name)
+        least = read_property(scaler, "spec", "minReplicas") or count
+        most = count_most_brokers(self.stateful_set, scaler, read_property)
         # The update that adds the annotation is the first that looks after members and claims.
         # With OnDelete, a pod may have no way to the Kubernetes API, so only a change asks for one.
         may_lack_members = not cookie and count > 1 and settings.update_strategy != "OnDelete"

@@ -1,9 +1,4 @@
-"""Changes that replace a resource.
-
-Kubernetes: the fields of pulumi-kubernetes' list (`provider/pkg/provider/diff.go`). An immutable field that
-the list lacks needs `replace_on_changes`, or its change fails. random and tls: every input, since the value
-depends on all of them.
-"""
+"""Changes that replace a resource."""
 
 from __future__ import annotations
 
@@ -11,37 +6,8 @@ import re
 from collections.abc import Sequence
 
 from warren.components.shared.engine_protocol import ALL_PROPERTIES
+from warren.components.shared.replacing_fields import CLAIM_TEMPLATES, list_replacing_fields
 from warren.plan.differences import PropertyChange
-
-_ALWAYS_IMMUTABLE = (r"apiVersion", r"kind", r"metadata\.name", r"metadata\.namespace")
-
-_IMMUTABLE_BY_KIND: dict[str, tuple[str, ...]] = {
-    "Job": (
-        r"spec\.template.*",
-        r"spec\.selector.*",
-        r"spec\.completions",
-        r"spec\.parallelism",
-    ),
-    "StatefulSet": (
-        r"spec\.serviceName",
-        r"spec\.podManagementPolicy",
-        r"spec\.revisionHistoryLimit",
-        r"spec\.selector.*",
-        r"spec\.volumeClaimTemplates.*",
-    ),
-    "Deployment": (r"spec\.selector.*",),
-    "DaemonSet": (r"spec\.selector.*",),
-    "RoleBinding": (r"roleRef.*",),
-    "ClusterRoleBinding": (r"roleRef.*",),
-    "StorageClass": (r"provisioner", r"parameters.*"),
-    "Service": (r"spec\.clusterIP",),
-    "Secret": (r"type",),
-    "PersistentVolumeClaim": (
-        r"spec\.storageClassName",
-        r"spec\.accessModes.*",
-        r"spec\.volumeName",
-    ),
-}
 
 
 def paths_hidden_from_plan(ignored: Sequence[str]) -> list[str]:
@@ -49,9 +15,7 @@ def paths_hidden_from_plan(ignored: Sequence[str]) -> list[str]:
 
     They show claim templates, which `up` changes itself, and AKS' pools, which Pulumi's previews ignore.
     """
-    return [
-        path for path in ignored if path not in ("spec.volumeClaimTemplates", "agentPoolProfiles")
-    ]
+    return [path for path in ignored if path not in (CLAIM_TEMPLATES, "agentPoolProfiles")]
 
 
 def changes_outside(
@@ -80,13 +44,8 @@ def replacement_paths(
         replacing: its `replace_on_changes`.
     """
     paths = [change.path for change in changes_outside(changes, ignored)]
+    # A random value or a key depends on all of its inputs.
     if type_.startswith(("random:", "tls:")) or ALL_PROPERTIES in replacing:
         return paths
-    patterns: Sequence[str] = ()
-    if type_.startswith("kubernetes:"):
-        patterns = (*_ALWAYS_IMMUTABLE, *_IMMUTABLE_BY_KIND.get(type_.rpartition(":")[2], ()))
-    return [
-        path
-        for path in paths
-        if _is_within(path, replacing) or any(re.fullmatch(one, path) for one in patterns)
-    ]
+    fields = (*replacing, *list_replacing_fields(type_))
+    return [path for path in paths if _is_within(path, fields)]

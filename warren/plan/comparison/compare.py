@@ -26,6 +26,7 @@ from warren.plan.comparison.consequences import (
     describe_stack_changes,
     list_consequences,
 )
+from warren.plan.comparison.consequences.kubernetes import find_partner_inputs
 from warren.plan.comparison.ignore_changes import apply_ignore_changes
 from warren.plan.comparison.property_diff import diff_properties
 from warren.plan.comparison.renames import rename_resources
@@ -192,7 +193,8 @@ def compare_descriptions(
         old, new = before.get(urn), after.get(urn)
         if old is not None and new is not None:
             old, new = inherit_changes(old, new, kind_by_urn)
-        if (difference := _diff_resource(old, new, places, removed_regions)) is not None:
+        partner = [find_partner_inputs(urn, side) for side in (before, after)]
+        if (difference := _diff_resource(old, new, partner, places, removed_regions)) is not None:
             differences.append(difference)
             kind_by_urn[urn] = difference.kind
     kinds = {"removed": 0, "replaced": 1, "changed": 2, "added": 3}
@@ -285,6 +287,7 @@ def _list_replacing(before: Mapping[str, Any], after: Mapping[str, Any]) -> list
 def _diff_resource(
     before: Mapping[str, Any] | None,
     after: Mapping[str, Any] | None,
+    partner: Sequence[Mapping[str, Any]],
     places: Mapping[str, Any],
     removed_regions: Collection[str],
 ) -> Difference | None:
@@ -324,6 +327,7 @@ def _diff_resource(
             after or {},
             changes,
             place in removed_regions,
+            partner,
         )
     )
     return Difference(

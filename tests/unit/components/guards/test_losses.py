@@ -7,6 +7,8 @@ import pytest
 from warren.components.guards.losses import find_losses, list_shrinking_regions
 from warren.components.rabbitmq.broker.names import SERIES_ANNOTATION
 from warren.components.state.resources import PROVIDER, STATEFUL_SET, PlannedResource, ResourceKey
+from warren.plan.comparison.property_diff import diff_properties
+from warren.plan.replacement import replacement_paths
 
 BROKERS = ResourceKey(("warren:broker:Broker", STATEFUL_SET), "east")
 SCALER = ResourceKey(
@@ -38,6 +40,24 @@ def test_an_autoscaled_region_may_have_as_many_brokers_as_its_maximum(was, wante
     planned = {BROKERS: THREE} | ({SCALER: {"spec": {"max_replicas": wanted}}} if wanted else {})
     plan = {key: PlannedResource(None, inputs) for key, inputs in planned.items()}
     assert list(list_shrinking_regions(deployed, plan)) == names
+
+
+@pytest.mark.parametrize(
+    ("field", "current", "wanted", "is_replaced"),
+    [
+        ("serviceName", "nodes", "peers", True),
+        ("podManagementPolicy", "Parallel", "OrderedReady", True),
+        ("revisionHistoryLimit", 10, 3, True),
+        ("selector", {"matchLabels": {"app": "a"}}, {"matchLabels": {"app": "b"}}, True),
+        ("minReadySeconds", 0, 5, False),
+    ],
+)
+def test_the_guard_and_the_plan_agree_on_what_replaces_the_brokers(
+    field, current, wanted, is_replaced
+):
+    old, new = (THREE | {"spec": {"replicas": 3, field: value}} for value in (current, wanted))
+    assert name_losses({BROKERS: old}, {BROKERS: new}) == ["region/east"] * is_replaced
+    assert bool(replacement_paths(STATEFUL_SET, diff_properties(old, new))) is is_replaced
 
 
 def test_moving_a_region_to_another_cloud_is_a_loss():

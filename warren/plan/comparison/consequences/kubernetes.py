@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import permutations
 from typing import Any, cast
 
 from warren.components.settings.models.broker.service import OWN_PORTS
+from warren.components.shared.broker_count import count_most_brokers
 from warren.components.shared.names.cluster import read_cluster_domain
 from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.components.shared.update_strategy import read_update_strategy
@@ -24,6 +26,17 @@ from warren.plan.comparison.consequences.services import describe_service_change
 from warren.plan.comparison.consequences.zones import describe_zone_change
 from warren.plan.differences import PropertyChange
 from warren.project.suggestions import suggest_command
+from warren.values import value_at
+
+_PARTNERS = ("kubernetes:apps/v1:StatefulSet", "kubernetes:autoscaling/v2:HorizontalPodAutoscaler")
+
+
+def find_partner_inputs(urn: str, resources: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Returns the inputs of a StatefulSet's autoscaler, or the reverse. The two share parent and name."""
+    for own, other in permutations(_PARTNERS):
+        if own in urn:
+            return value_at(resources, urn.replace(own, other), "inputs") or {}
+    return {}
 
 
 def _describe_stateful_set_change(change: ResourceChange) -> Iterator[Consequence]:
@@ -61,28 +74,8 @@ def _describe_stateful_set_change(change: ResourceChange) -> Iterator[Consequenc
             _describe_claim_change(item),
             is_dangerous=parse_quantity_or_zero(item.new) < parse_quantity_or_zero(item.old),
         )
-    wanted = change.new["spec"].get("replicas")
-    if _is_autoscaled(change.new):
-        pass  # the autoscaler sets the replicas, and never lowers them
-    elif _is_autoscaled(change.old):
-        yield Consequence(
-            f"The cluster is scaled to {wanted} brokers, and those that the autoscaler added are "
-            "removed, after their queue members have moved. To keep them, set replicas to the present "
-            "number. "
-            f"{_describe_claim_retention(retention, 'whenScaled')}",
-            is_dangerous=True,
-        )
-    elif wanted < replicas:
-        yield Consequence(
-            f"{replicas - wanted} of {replicas} brokers are removed, after their queue members have "
-            "moved. Classic queues can't move. "
-            f"{_describe_claim_retention(retention, 'whenScaled')}",
-            is_dangerous=True,
-        )
-    elif wanted > replicas:
-        yield Consequence(
-            f"{wanted - replicas} brokers are added. Quorum queues and streams get members there."
-        )
+    if not change.partner[1]:
+        yield from _describe_scaling((change.old, change.new), change.partner)
     if _has_retained_claims(change.old) and not _has_retained_claims(change.new):
         yield Consequence(
             "PersistentVolumeClaims, with all their messages, are now deleted with their "
@@ -92,8 +85,28 @@ def _describe_stateful_set_change(change: ResourceChange) -> Iterator[Consequenc
     yield from _describe_pod_template_change(change)
 
 
-def _is_autoscaled(inputs: Mapping[str, Any]) -> bool:
-    return "warren/autoscaled" in ((inputs.get("metadata") or {}).get("annotations") or {})
+def _describe_scaling(
+    stateful_sets: Sequence[Mapping[str, Any]], autoscalers: Sequence[Mapping[str, Any]]
+) -> Iterator[Consequence]:
+    """Both arguments have the inputs in the older version, and then those in the newer one."""
+    current = count_most_brokers(stateful_sets[0], autoscalers[0], value_at)
+    wanted = count_most_brokers(stateful_sets[1], autoscalers[1], value_at)
+    if wanted < current:
+        removed = (
+            f"Brokers beyond {wanted} that the autoscaler added"
+            if autoscalers[0]
+            else f"{current - wanted} of {current} brokers"
+        )
+        retention = stateful_sets[0]["spec"].get("persistentVolumeClaimRetentionPolicy", {})
+        yield Consequence(
+            f"{removed} are removed, after their queue members have moved. Classic queues can't move. "
+            f"{_describe_claim_retention(retention, 'whenScaled')}",
+            is_dangerous=True,
+        )
+    elif wanted > current and not any(autoscalers):
+        yield Consequence(
+            f"{wanted - current} brokers are added. Quorum queues and streams get members there."
+        )
 
 
 def _has_retained_claims(inputs: Mapping[str, Any]) -> bool:
@@ -289,15 +302,8 @@ def _describe_job_change(change: ResourceChange) -> Iterator[Consequence]:
 
 
 def _describe_autoscaler_change(change: ResourceChange) -> Iterator[Consequence]:
-    if (
-        change.old
-        and change.new
-        and (most := change.new["spec"]["maxReplicas"]) < change.old["spec"]["maxReplicas"]
-    ):
-        yield Consequence(
-            f"Brokers beyond {most:.0f} are removed, after their queue members have moved.",
-            is_dangerous=True,
-        )
+    if change.new and all(change.partner):
+        yield from _describe_scaling(change.partner, (change.old, change.new))
 
 
 KUBERNETES_RULES: Mapping[str, ConsequenceRule] = {

@@ -18,6 +18,8 @@ class ResourceChange:
 
     Attributes:
         is_region_removed: whether its whole region is removed, which is reported separately.
+        partner: the older and the newer inputs of a StatefulSet's autoscaler, or of an autoscaler's
+            StatefulSet; empty in a version that has none.
     """
 
     kind: ChangeKind
@@ -27,6 +29,7 @@ class ResourceChange:
     after: Mapping[str, Any]
     properties: Sequence[PropertyChange]
     is_region_removed: bool = False
+    partner: Sequence[Mapping[str, Any]] = ({}, {})
 
     @property
     def is_deleted(self) -> bool:

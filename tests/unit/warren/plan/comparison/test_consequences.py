@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from tests.golden.cases import Case, compare_case
 from warren.components.settings.models.stack import NODES_CA
 from warren.components.shared.kubernetes.load_balancer import build_replacement_options
 from warren.plan.comparison.consequences import ResourceChange, list_consequences
@@ -181,18 +182,33 @@ def test_ranges_that_cover_the_internet_count_as_public(ranges, expected):
     assert is_open_to_internet(ranges) is expected
 
 
-def test_removing_the_autoscaler_warns_of_removed_brokers():
-    """An `up` leaves their number alone while there is an autoscaler, and not when it is taken out."""
+FIXED = {"replicas": 7}
+UP_TO_FIVE = {"replicas": 3, "autoscaling": {"max_replicas": 5}}
+UP_TO_SEVEN = {"replicas": 5, "autoscaling": {"max_replicas": 7}}
 
-    def brokers(replicas, **annotations):
-        return {"metadata": {"annotations": annotations}, "spec": {"replicas": replicas}}
 
-    scaled = {"warren/autoscaled": "true"}
-    assert dangers(BROKERS, brokers(5, **scaled), brokers(3, **scaled)) == []
-    assert dangers(BROKERS, brokers(3), brokers(3, **scaled)) == []
-    gone = "".join(dangers(BROKERS, brokers(3, **scaled), brokers(3)))
-    assert "that the autoscaler added are removed" in gone
-    assert "2 of 5 brokers are removed" in "".join(dangers(BROKERS, brokers(5), brokers(3)))
+@pytest.mark.parametrize(
+    ("old", "new", "removed"),
+    [
+        (FIXED, {"replicas": 3}, ["4 of 7 brokers"]),
+        (FIXED, UP_TO_FIVE, ["2 of 7 brokers"]),
+        (FIXED, UP_TO_SEVEN, []),
+        (UP_TO_SEVEN, UP_TO_FIVE, ["Brokers beyond 5 that the autoscaler added"]),
+        (UP_TO_FIVE, {"replicas": 3}, ["Brokers beyond 3 that the autoscaler added"]),
+        (UP_TO_SEVEN, FIXED, []),
+    ],
+)
+def test_a_lower_maximum_of_brokers_warns_once_of_their_removal(old, new, removed):
+    def set_broker(broker):
+        return lambda config: config["warren:regions"]["west"].update(broker=broker)
+
+    comparison = compare_case(Case("shop", set_broker(new)), set_broker(old))
+    texts = [
+        text for item in comparison.differences if item.dangerous for text in item.consequences
+    ]
+    assert [
+        text.partition(" are removed")[0] for text in texts if " are removed" in text
+    ] == removed
 
 
 def balanced(**annotations):
