@@ -84,7 +84,7 @@ def write_roles(
             f"{to} under standby by the old primary."
         )
     try:
-        text = file.read_text("utf-8")
+        text = file.read_bytes().decode()
         after = stack_file.edit_roles(
             text, to, lost, epoch, returned=there, without=without, is_open=is_open
         )
@@ -119,7 +119,7 @@ def declare_roles(
     if not isinstance(file, Path):
         change = write_roles(file, to, lost, epoch, keep=True, without=without, is_open=False)
         return f"No region was changed; the next update fails over. {change.text}"
-    text = file.read_text("utf-8")
+    text = file.read_bytes().decode()
     after = stack_file.edit_roles(text, to, lost, epoch, without=without)
     if after == text:
         return NO_CHANGE.text

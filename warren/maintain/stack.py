@@ -9,8 +9,6 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from warren.brokers.brokers import Brokers
 from warren.brokers.maintenance_lock import MaintenanceLock
 from warren.brokers.refusal import refuse_if_any
@@ -33,6 +31,7 @@ from warren.project.progress import Progress
 from warren.project.project import Project, read_project
 from warren.project.stack_edit import Edits, Key, apply_edits
 from warren.project.suggestions import suggest_command
+from warren.project.yaml_values import parse_yaml
 from warren.values import value_at
 
 
@@ -71,7 +70,7 @@ class MaintainedStack:
 
     def read_value(self, key: Key) -> Any:
         """Returns what the stack file itself has at a path; None if it has nothing there."""
-        return value_at(yaml.safe_load(self.read_text()), "config", f"warren:{key[0]}", *key[1:])
+        return value_at(parse_yaml(self.read_text()), "config", f"warren:{key[0]}", *key[1:])
 
     def read_project(self) -> Project:
         return read_project(self.directory, self.name)
@@ -84,9 +83,9 @@ class MaintainedStack:
         """
         project = self.read_project()
         if edits:
-            config = yaml.safe_load(apply_edits(self.read_text(), edits))["config"]
+            config = parse_yaml(apply_edits(self.read_text(), edits))["config"]
             sections = {f"warren:{key[0]}" for key in edits}
-            own = yaml.safe_load(self.read_text())["config"]
+            own = parse_yaml(self.read_text())["config"]
             refuse_if_any(
                 f"edit {self.file.name}",
                 (

@@ -8,8 +8,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-import yaml
-
 from warren.brokers import members, rolling
 from warren.brokers.brokers import Brokers
 from warren.brokers.checkpoints import UPGRADE
@@ -30,6 +28,7 @@ from warren.project.procedure import Procedure
 from warren.project.stack_edit import Edits, Key, apply_edits
 from warren.project.stopping import INTERRUPTED
 from warren.project.suggestions import suggest_command
+from warren.project.yaml_values import parse_yaml
 
 
 @dataclass(frozen=True)
@@ -315,7 +314,7 @@ def _undo_edits(stack: MaintainedStack, before: str, edits: Edits, undo: Edits) 
     stack.check_locks()
     now = stack.read_text()
     restored = apply_edits(now, undo)
-    if now == apply_edits(before, edits) and yaml.safe_load(restored) == yaml.safe_load(before):
+    if now == apply_edits(before, edits) and parse_yaml(restored) == parse_yaml(before):
         restored = before  # with its own quotes
     stack_file.replace_file(stack.file, restored)
 

@@ -5,14 +5,16 @@ from __future__ import annotations
 import difflib
 import os
 import tempfile
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 import yaml
 
 from warren.errors import WarrenError
-from warren.project.yaml_edit import apply_splices, index_values, insert_entries, replace_value
+from warren.project.yaml_edit import rewrite_yaml
+from warren.project.yaml_values import parse_yaml
+from warren.values import value_at
 
 SECTION = "warren:dr"
 OPENED = "opened_epoch"
@@ -42,75 +44,31 @@ def edit_roles(
     """
     newly_lost = [name for name in dict.fromkeys([lost, *without]) if name]
     try:
-        section = _find_dr_section(text)
+        document = parse_yaml(text)
     except yaml.YAMLError:
         raise _manual_edit_error("it is not valid YAML", primary, newly_lost, epoch) from None
-    if section is None:
+    section = value_at(document, "config", SECTION)
+    if not isinstance(section, dict):
         raise _manual_edit_error(f"it has no {SECTION}", primary, newly_lost, epoch)
-    values = index_values(section)
-    old = values.get("primary")
-    if not isinstance(old, yaml.ScalarNode):
+    roles = dict(cast("dict[str, Any]", section))
+    if not isinstance(old := roles.get("primary"), str):
         raise _manual_edit_error("it has no dr.primary", primary, newly_lost, epoch)
-    changes = [] if _has_value(old, primary) else [replace_value(old, primary)]
-    standby = values.get("standby")
-    if isinstance(standby, yaml.SequenceNode):
-        changes += [
-            replace_value(item, old.value)
-            for item in standby.value
-            if isinstance(item, yaml.ScalarNode) and item.value == primary
-        ]
-    added: list[str] = []
-    gone = _format_lost(values.get("lost"), {primary, returned}, newly_lost)
-    written = {"epoch": str(epoch)}
-    if is_open and (gone or OPENED in values):
-        written[OPENED] = str(epoch)
-    for key, value in {**written, "lost": gone}.items():
-        node = values.get(key)
-        if node is not None and _has_value(node, value or "[]"):
-            continue
-        if node is not None:
-            # A list of dashes may stand at its key's indentation; a list in brackets may not.
-            indent = "  " if node.start_mark.column == section.start_mark.column else ""
-            changes.append(replace_value(node, indent + (value or "[]")))
-        elif value:
-            added.append(f"{key}: {value}")
-    if added:
-        changes.append(insert_entries(section, old, added))
-    if any(
-        one.begin == other.begin for one in changes for other in changes if one is not other
-    ):  # a value that stands in two places by an alias
-        raise _manual_edit_error("its roles use YAML aliases", primary, newly_lost, epoch)
-    after = apply_splices(text, changes)
-    if not _has_only_new_roles(text, after, primary, gone, written):
-        raise _manual_edit_error(
-            "the edit would damage it or change other values", primary, newly_lost, epoch
-        )
+    roles["primary"] = primary
+    if isinstance(standby := roles.get("standby"), list):
+        roles["standby"] = [old if name == primary else name for name in standby]
+    named = roles["lost"] if isinstance(roles.get("lost"), list) else []
+    gone = [name for name in named if name not in (primary, returned, *newly_lost)] + newly_lost
+    for key in ("epoch", OPENED) if is_open and (gone or OPENED in roles) else ("epoch",):
+        if roles.get(key) != str(epoch):  # as `pulumi config set` writes a number
+            roles[key] = epoch
+    if sorted(gone, key=str) != sorted(named, key=str):
+        roles["lost"] = gone
+    wanted = {**document, "config": {**document["config"], SECTION: roles}}
+    after = rewrite_yaml(text, wanted, adds_on_top=True)
+    if after is None:
+        why = "the edit would damage it or change other values, as when its roles use YAML aliases"
+        raise _manual_edit_error(why, primary, newly_lost, epoch)
     return after
-
-
-def _has_only_new_roles(
-    before: str, after: str, primary: str, lost: str, epochs: Mapping[str, str]
-) -> bool:
-    """Reads the edited text back: it must be the old one, but for the roles."""
-    try:
-        wanted, actual = _read_strings(before), _read_strings(after)
-        roles, written = wanted["config"][SECTION], actual["config"][SECTION]
-        if isinstance(standby := roles.get("standby"), list):
-            roles["standby"] = [roles["primary"] if name == primary else name for name in standby]
-        roles |= {
-            "primary": primary,
-            **epochs,
-            "lost": sorted(_read_strings(lost or "[]")),
-        }
-        written["lost"] = sorted(written.get("lost", ()))
-    except yaml.YAMLError, LookupError, TypeError:
-        return False
-    return actual == wanted
-
-
-def _read_strings(text: str) -> Any:
-    """Reads all scalars as strings, since `pulumi config set` quotes numbers."""
-    return yaml.load(text, Loader=yaml.BaseLoader)  # noqa: S506 - it makes only strings, lists and dicts
 
 
 def format_diff(name: str, before: str, after: str) -> str:
@@ -140,34 +98,6 @@ def replace_file(file: Path, text: str) -> None:
         raise WarrenError(
             f"Cannot write {file}: {error.strerror}.", "Make the change by hand."
         ) from None
-
-
-def _find_dr_section(text: str) -> yaml.MappingNode | None:
-    node: yaml.Node | None = yaml.compose(text, Loader=yaml.SafeLoader)
-    for key in ("config", SECTION):
-        node = index_values(node).get(key)
-    return node if isinstance(node, yaml.MappingNode) else None
-
-
-def _format_lost(named: yaml.Node | None, present: Collection[str], lost: Sequence[str]) -> str:
-    """Returns the new value of `dr.lost`; "" if it is empty."""
-    still_lost = [
-        item.value
-        for item in (named.value if isinstance(named, yaml.SequenceNode) else ())
-        if isinstance(item, yaml.ScalarNode) and item.value not in (*present, *lost)
-    ]
-    names = [*still_lost, *lost]
-    return f"[{', '.join(names)}]" if names else ""
-
-
-def _has_value(node: yaml.Node, text: str) -> bool:
-    """Returns whether a node has this value already, however it is quoted or listed."""
-    wanted = yaml.compose(text, Loader=yaml.SafeLoader)
-    if isinstance(node, yaml.SequenceNode) and isinstance(wanted, yaml.SequenceNode):
-        return sorted(str(one.value) for one in node.value) == sorted(
-            one.value for one in wanted.value
-        )
-    return wanted is not None and node.value == wanted.value
 
 
 def _manual_edit_error(why: str, primary: str, lost: Sequence[str], epoch: int) -> WarrenError:

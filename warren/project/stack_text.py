@@ -6,9 +6,10 @@ import json
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
-from warren.components.settings.validation.model import Loc
+if TYPE_CHECKING:
+    from warren.components.settings.validation.model import Loc
 
 _WORDS = {"no", "yes", "on", "off", "true", "false", "null", "y", "n", "nan", "inf"}
 """YAML's own, in any of its versions."""

@@ -1,78 +1,99 @@
 """Edits YAML text in place, and keeps the format of everything else.
 
-Uses the positions that PyYAML reports, since a library that writes the YAML again would change quotes, line
-lengths and indentation.
+Replaces text at the positions that PyYAML reports: libraries that write the YAML again change quotes, spaces
+and line ends on lines that nobody edited.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Any
 
 import yaml
 
+from warren.project.stack_text import format_inline, format_scalar
+from warren.project.yaml_values import compose_yaml, parse_yaml
 
-@dataclass(frozen=True, order=True)
-class Splice:
-    """A replacement for the text between two positions."""
+type _Splice = tuple[int, int, str]
+"""Two positions, and the new text between them."""
 
-    begin: int
-    end: int
-    text: str = ""
-
-
-def apply_splices(text: str, splices: Iterable[Splice]) -> str:
-    """Returns the edited text. The positions of all splices refer to the given text."""
-    for splice in sorted(splices, reverse=True):
-        text = text[: splice.begin] + splice.text + text[splice.end :]
-    return text
+_PLAIN = re.compile(r"[a-z][\w./@-]*(:[\w./@-]+)+|\d+[KMGT]i?")
+"""Images, sizes and keys of the config: they need no quotes."""
 
 
-def index_values(node: yaml.Node | None) -> dict[str, yaml.Node]:
-    """Returns a mapping's values by their keys; nothing for other nodes."""
-    entries = node.value if isinstance(node, yaml.MappingNode) else ()
-    return {key.value: value for key, value in entries if isinstance(key, yaml.ScalarNode)}
+def rewrite_yaml(text: str, wanted: Any, *, adds_on_top: bool = False) -> str | None:
+    """Returns the text with the values `wanted`; None if edits in place don't give them, as with aliases.
+
+    Args:
+        adds_on_top: new keys go to the top of their mapping, not to its end.
+
+    Raises:
+        yaml.YAMLError: the text is no YAML.
+    """
+    body = text.removeprefix("\ufeff")  # libyaml's positions don't count it
+    edited, root = body, compose_yaml(body)
+    splices = _plan_splices(body, root, parse_yaml(body), wanted, adds_on_top) if root else ()
+    for begin, end, new in sorted(splices, reverse=True):
+        edited = edited[:begin] + new + edited[end:]
+    with suppress(yaml.YAMLError):
+        if parse_yaml(edited) == wanted:
+            return text.removesuffix(body) + edited
+    return None
 
 
-def replace_value(node: yaml.Node, value: str) -> Splice:
-    """Replaces a node by a value that is given as YAML."""
-    begin, end = node.start_mark.index, _find_end(node)
-    # A missing value begins right after its key's colon.
-    return Splice(begin, end, f" {value}" if begin == end else value)
+def _plan_splices(
+    text: str, node: yaml.Node, old: Any, new: Any, on_top: bool, key_column: int = -1
+) -> Iterator[_Splice]:
+    if old == new:
+        return
+    if isinstance(node, yaml.MappingNode) and isinstance(new, dict) and old and new:
+        for index, (key, value) in enumerate(node.value):
+            if (name := key.value) in old and name in new:
+                column = key.start_mark.column
+                yield from _plan_splices(text, value, old[name], new[name], on_top, column)
+            elif name in old:
+                yield _remove_entry(text, node, index)
+        own = {key.value for key, _ in node.value}
+        if entries := [
+            f"{name if _PLAIN.fullmatch(name) else format_scalar(name)}: {format_inline(value)}"
+            for name, value in new.items()
+            if name not in own and value != old.get(name)
+        ]:
+            yield _add_entries(text, node, entries, on_top)
+    elif isinstance(node, yaml.SequenceNode) and isinstance(new, list) and len(old) == len(new):
+        for item, before, after in zip(node.value, old, new, strict=True):
+            yield from _plan_splices(text, item, before, after, on_top)
+    else:
+        is_plain = isinstance(node, yaml.ScalarNode) and not node.style
+        value = str(new) if is_plain and _PLAIN.fullmatch(str(new)) else format_inline(new)
+        begin, end = node.start_mark.index, _find_end(node)
+        # A missing value begins right after its colon. A list of dashes may stand at its key's
+        # indentation, and one in brackets may not.
+        space = " " if begin == end else "  " if node.start_mark.column == key_column else ""
+        yield begin, end, space + value
 
 
-def insert_entries(mapping: yaml.MappingNode, beside: yaml.Node, entries: Sequence[str]) -> Splice:
-    """Adds entries (`key: value`) after the value `beside` in braces, or else before the first key."""
+def _add_entries(text: str, mapping: yaml.MappingNode, entries: list[str], on_top: bool) -> _Splice:
+    end = _find_end(mapping.value[0 if on_top else -1][1])
     if mapping.flow_style:
-        end = _find_end(beside)
-        return Splice(end, end, "".join(f", {entry}" for entry in entries))
-    begin, indent = mapping.start_mark.index, " " * mapping.start_mark.column
-    return Splice(begin, begin, "".join(f"{entry}\n{indent}" for entry in entries))
+        return end, end, "".join(f", {entry}" for entry in entries)
+    first, newline = mapping.value[0][0].start_mark, "\r\n" if "\r\n" in text else "\n"
+    at = first.index - first.column if on_top else _find_next_line(text, end)
+    lines = "".join(f"{' ' * first.column}{entry}{newline}" for entry in entries)
+    return at, at, lines if text.endswith("\n", 0, at) else newline + lines
 
 
-def append_entry(text: str, mapping: yaml.MappingNode, entry: str) -> Splice:
-    """Adds an entry (`key: value`) after the last one of a mapping."""
-    last = mapping.value[-1][1]
-    if mapping.flow_style:
-        return insert_entries(mapping, last, [entry])
-    newline = "\r\n" if "\r\n" in text else "\n"
-    end, indent = (
-        _find_next_line(text, _find_end(last)),
-        " " * mapping.value[0][0].start_mark.column,
-    )
-    missing_newline = "" if text.endswith(newline, 0, end) else newline
-    return Splice(end, end, f"{missing_newline}{indent}{entry}{newline}")
-
-
-def remove_entry(text: str, mapping: yaml.MappingNode, index: int) -> Splice:
+def _remove_entry(text: str, mapping: yaml.MappingNode, index: int) -> _Splice:
     """Removes one of several entries of a mapping, with its line or its comma."""
     key, value = mapping.value[index]
     begin, end = key.start_mark.index, _find_end(value)
     if not mapping.flow_style:
-        return Splice(begin - key.start_mark.column, _find_next_line(text, end))
+        return begin - key.start_mark.column, _find_next_line(text, end), ""
     if index:
-        return Splice(_find_end(mapping.value[index - 1][1]), end)
-    return Splice(begin, mapping.value[1][0].start_mark.index)
+        return _find_end(mapping.value[index - 1][1]), end, ""
+    return begin, mapping.value[1][0].start_mark.index, ""
 
 
 def _find_end(node: yaml.Node) -> int:

@@ -1,35 +1,30 @@
-"""Reads a YAML file of the project with limits: plain values, string keys, no duplicate keys.
-
-Builds the values from PyYAML's events: its composer recurses without a limit, and does not count aliases, by
-which a file of a kilobyte can have a billion values.
-"""
+"""Reads a YAML file of the project, and refuses what is too large, ambiguous or probably a mistake."""
 
 from __future__ import annotations
 
 import re
 import stat
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from itertools import count
 from pathlib import Path
 from typing import Any, cast
 
 import yaml
 
 from warren.errors import WarrenError
+from warren.project.yaml_values import (
+    GO_NUMBER,
+    TAG,
+    RefusedYamlError,
+    compose_yaml,
+    construct_values,
+    refuse_excess,
+)
 
 MAX_BYTES = 4 * 2**20
 """Bytes of a file; enough for 10,000 queues with their arguments and bindings."""
 
-MAX_DEPTH = 40
-MAX_VALUES = 400_000
-"""Values of a file, including those repeated by aliases."""
-
-_FAST_LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-"""libyaml's where PyYAML has it, which takes a tenth of the time."""
-
-_RESOLVER = yaml.SafeLoader("")
-_PLAIN = "tag:yaml.org,2002:"
-_KINDS = {f"{_PLAIN}{kind}" for kind in ("str", "int", "float", "bool", "null")}
+_KINDS = {GO_NUMBER, *(TAG + kind for kind in ("str", "int", "float", "bool", "null", "merge"))}
 # As in components/settings/load.py, for which `status` would have to load all settings.
 _NO_TEXT = re.compile("[\0\ud800-\udfff]")
 _NO_CHARACTER = (
@@ -41,28 +36,7 @@ _SPACES = "[\u00a0\u2007\u202f\u3000]"
 _NO_SPACE = re.compile(
     rf"^ *{_SPACES}[\s-]*[\w.:-]+:(\s|$)|^[\s-]*[\w.:-]+:{_SPACES}", re.MULTILINE
 )
-_WORDS = {"yes", "no", "on", "off", "y", "n"}
-
-
-@dataclass
-class _Node:
-    """A mapping or list under construction.
-
-    Attributes:
-        value: the dict or list so far.
-        line: where it begins.
-        anchor: its name for aliases.
-        key: the key of a mapping, the key that waits for its value.
-        size: values in it, aliases resolved.
-        merged: what `<<` brings in, under the mapping's own keys.
-    """
-
-    value: Any
-    line: int
-    anchor: str | None
-    key: str | None = None
-    size: int = 1
-    merged: list[dict[str, Any]] = field(default_factory=list[dict[str, Any]])
+_DECIMAL = re.compile(r"-?(?=.{1,18}$)(0|[1-9][0-9]*)(\.[0-9]+)?")
 
 
 def read_mapping(file: Path) -> dict[str, Any]:
@@ -103,28 +77,18 @@ def read_mapping(file: Path) -> dict[str, Any]:
             text.count("\n", 0, strange.start()) + 1,
         )
     try:
-        content = _parse_text(file, text)
+        if root := compose_yaml(text):
+            _check_node(root, "", (), count(1))
+        content = construct_values(root)
     except yaml.MarkedYAMLError as error:
-        mark = error.problem_mark or error.context_mark
-        where = f", line {mark.line + 1}" if mark else ""
-        raise WarrenError(
-            f"{file}{where}: invalid YAML: {error.problem or error.context}.",
-            "Fix it, and run the command again.",
-            2,
-        ) from None
-    except yaml.YAMLError, RecursionError:
+        mark, problem = error.problem_mark or error.context_mark, error.problem or error.context
+        what = str(problem) if isinstance(error, RefusedYamlError) else f"invalid YAML: {problem}"
+        raise _invalid_file_error(file, what, mark.line + 1 if mark else None) from None
+    except yaml.YAMLError:
         raise _invalid_file_error(file, "invalid YAML: it contains an invalid character") from None
     if not isinstance(content, dict):
         raise _invalid_file_error(file, "it is not a mapping")
     return cast("dict[str, Any]", content)
-
-
-def _parse_text(file: Path, text: str) -> Any:
-    try:
-        return _ValueBuilder(file).build_document(text, _FAST_LOADER)
-    except yaml.YAMLError:
-        # PyYAML's own parser says better what is wrong.
-        return _ValueBuilder(file).build_document(text, yaml.SafeLoader)
 
 
 def _invalid_file_error(file: Path, what: str, line: int | None = None) -> WarrenError:
@@ -132,150 +96,59 @@ def _invalid_file_error(file: Path, what: str, line: int | None = None) -> Warre
     return WarrenError(f"{file}{where}: {what}.", "Fix it, and run the command again.", 2)
 
 
-class _ValueBuilder:
-    def __init__(self, file: Path) -> None:
-        self._file = file
-        self._open: list[_Node] = []
-        self._anchors: dict[str, tuple[Any, int]] = {}
-        self._result: Any = None
-        self._documents = 0
-        self._total = 0
+def _check_node(
+    node: yaml.Node, path: str, parents: tuple[yaml.Node, ...], counter: Iterator[int]
+) -> None:
+    """Follows aliases and counts their values too: with them, a kilobyte can have a billion."""
+    if isinstance(node, yaml.ScalarNode):
+        refuse_excess(node, 0, next(counter))
+        _check_scalar(node, path)
+        return
+    if node in parents:
+        raise RefusedYamlError(f"{path[1:]}: the alias refers to itself", node)
+    if node.tag not in (f"{TAG}map", f"{TAG}seq"):
+        raise RefusedYamlError("YAML tags are not supported", node)
+    parents = (*parents, node)
+    refuse_excess(node, len(parents), next(counter))
+    if isinstance(node, yaml.SequenceNode):
+        for index, item in enumerate(node.value):
+            _check_node(item, f"{path}[{index}]", parents, counter)
+        return
+    seen: set[str] = set()
+    for key, value in node.value:
+        if not isinstance(key, yaml.ScalarNode) or (not key.value and key.tag != f"{TAG}str"):
+            raise RefusedYamlError("a key is empty or not a string", key)
+        _check_scalar(key, path)
+        if key.tag not in (f"{TAG}str", f"{TAG}merge", GO_NUMBER):
+            raise RefusedYamlError(f"the key '{key.value}' is not a string; quote it", key)
+        if key.value in seen:
+            raise RefusedYamlError(f"duplicate key '{key.value}'", key)
+        seen.add(key.value)
+        _check_node(value, f"{path}.{key.value}", parents, counter)
 
-    def build_document(self, text: str, parser: Any) -> Any:
-        line = 1
-        try:
-            for event in cast("Iterator[Any]", yaml.parse(text, Loader=parser)):
-                line = event.start_mark.line + 1
-                self._handle_event(event, line)
-        except ValueError, OverflowError:
-            # An escape beyond all characters, as "\\U0011ffff".
-            raise self._make_error(f"{self._current_path()}: {_NO_CHARACTER}", line) from None
-        return self._result
 
-    def _current_path(self) -> str:
-        path = ""
-        for node in self._open:
-            if isinstance(node.value, list):
-                path += f"[{len(cast('list[Any]', node.value))}]"
-            elif node.key is not None:
-                path += f".{node.key}"
-        return path.removeprefix(".") or "a key or text"
-
-    def _make_error(self, what: str, line: int) -> WarrenError:
-        return _invalid_file_error(self._file, what, line)
-
-    def _handle_event(self, event: Any, line: int) -> None:
-        if isinstance(event, yaml.DocumentStartEvent):
-            self._documents += 1
-            if self._documents > 1:
-                raise self._make_error("a second YAML document is not allowed", line)
-        elif isinstance(event, yaml.AliasEvent):
-            if event.anchor not in self._anchors:
-                raise self._make_error(
-                    f"alias '*{event.anchor}' is undefined, or refers to itself", line
-                )
-            value, size = self._anchors[event.anchor]
-            self._add_value(value, size, line)
-        elif isinstance(event, yaml.ScalarEvent):
-            value = self._parse_scalar(event, line)
-            if event.anchor:
-                self._anchors[event.anchor] = (value, 1)
-            self._add_value(value, 1, line, key=event)
-        elif isinstance(event, yaml.MappingStartEvent | yaml.SequenceStartEvent):
-            if event.tag not in (None, f"{_PLAIN}map", f"{_PLAIN}seq"):
-                raise self._make_error("YAML tags are not supported", line)
-            if len(self._open) >= MAX_DEPTH:
-                raise self._make_error(f"it is nested deeper than {MAX_DEPTH} levels", line)
-            empty: Any = {} if isinstance(event, yaml.MappingStartEvent) else []
-            self._open.append(_Node(empty, line, event.anchor))
-        elif isinstance(event, yaml.MappingEndEvent | yaml.SequenceEndEvent):
-            node = self._open.pop()
-            for more in node.merged:
-                node.value = {**more, **node.value}
-            if node.anchor:
-                self._anchors[node.anchor] = (node.value, node.size)
-            self._add_value(node.value, node.size, node.line)
-
-    def _add_value(self, value: Any, size: int, line: int, key: Any = None) -> None:
-        self._total += 1
-        if not self._open:
-            self._result = value
-            return
-        node = self._open[-1]
-        if isinstance(node.value, list):
-            cast("list[Any]", node.value).append(value)
-        elif node.key is None:
-            node.key = self._validate_key(value, key, node, line)
-            return
-        elif node.key == "<<":
-            self._merge(node, value, line)
-            node.key = None
-        else:
-            node.value[node.key] = value
-            node.key = None
-        node.size += size
-        if node.size > MAX_VALUES or self._total > MAX_VALUES:
-            raise self._make_error(f"it has more than {MAX_VALUES} values, including aliases", line)
-
-    def _merge(self, node: _Node, value: Any, line: int) -> None:
-        found = cast("list[Any]", value) if isinstance(value, list) else [value]
-        if not all(isinstance(item, dict) for item in found):
-            raise self._make_error("'<<' needs a mapping, or a list of mappings", line)
-        node.merged += cast("list[dict[str, Any]]", found)
-
-    def _validate_key(self, value: Any, event: Any, node: _Node, line: int) -> str:
-        if not isinstance(value, str):
-            written = getattr(event, "value", "")
-            raise self._make_error(
-                f"the key '{written}' is not a string; quote it"
-                if isinstance(written, str) and written
-                else "a key is empty or not a string",
-                line,
-            )
-        if value in node.value:
-            raise self._make_error(f"duplicate key '{value}'", line)
-        return value
-
-    def _parse_scalar(self, event: Any, line: int) -> Any:
-        text: str = event.value
-        if _NO_TEXT.search(text):
-            raise self._make_error(f"{self._current_path()}: {_NO_CHARACTER}", line)
-        if event.tag is None and not event.implicit[0]:
-            return text  # in quotes
-        tag = event.tag or _RESOLVER.resolve(yaml.ScalarNode, text, event.implicit)
-        if tag == f"{_PLAIN}merge":
-            return text
-        shown = text if len(text) <= 40 else f"{text[:40]}..."
-        if tag not in _KINDS:
-            raise self._make_error(
-                f"YAML reads '{shown}' as a date or another type; quote it if it is a string",
-                line,
-            )
-        if tag == f"{_PLAIN}bool":
-            if text.lower() in _WORDS:
-                raise self._make_error(
-                    f"'{shown}' is a boolean in some versions of YAML; write true or false, or quote "
-                    "it if it is a string",
-                    line,
-                )
-            return text.lower() == "true"
-        if tag == f"{_PLAIN}null":
-            return None
-        # Pulumi reads 012345678901 as a number, and drops the zero; YAML 1.1 calls it text.
-        if tag in (f"{_PLAIN}int", f"{_PLAIN}float") or re.fullmatch(r"-?0\d+", text):
-            return self._parse_number(text, shown, line)
-        return text
-
-    def _parse_number(self, text: str, shown: str, line: int) -> int | float:
-        digits = text.removeprefix("-")
-        whole, dot, rest = digits.partition(".")
-        right = whole.isdecimal() and whole.isascii() and (whole == "0" or whole[0] != "0")
-        if dot:
-            right = right and rest.isdecimal() and rest.isascii()
-        if not right or len(digits) > 18:
-            raise self._make_error(
-                f"the number '{shown}' is ambiguous in YAML, or too long; quote it, or write decimal digits "
-                "without leading zeros",
-                line,
-            )
-        return float(text) if dot else int(text)
+def _check_scalar(node: yaml.ScalarNode, path: str) -> None:
+    text: str = node.value
+    if _NO_TEXT.search(text):
+        raise RefusedYamlError(f"{path[1:] or 'a key or text'}: {_NO_CHARACTER}", node)
+    if node.tag == f"{TAG}str":
+        return
+    shown = text if len(text) <= 40 else f"{text[:40]}..."
+    if node.tag not in _KINDS:
+        raise RefusedYamlError(
+            f"YAML reads '{shown}' as a date or another type; quote it if it is a string", node
+        )
+    if node.tag == f"{TAG}bool" and text.lower() not in ("true", "false"):
+        raise RefusedYamlError(
+            f"'{shown}' is a boolean in some versions of YAML; write true or false, or quote it if it is "
+            "a string",
+            node,
+        )
+    # Pulumi reads 012345678901 as a number, and drops the zero.
+    has_zero = node.tag == GO_NUMBER and re.fullmatch(r"-?0\d+", text)
+    if has_zero or (node.tag in (f"{TAG}int", f"{TAG}float") and not _DECIMAL.fullmatch(text)):
+        raise RefusedYamlError(
+            f"the number '{shown}' is ambiguous in YAML, or too long; quote it, or write decimal digits "
+            "without leading zeros",
+            node,
+        )

@@ -8,14 +8,13 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Literal
 
-import yaml
-
 from warren.deploy.outputs import load_outputs
 from warren.deploy.pipeline.github import annotate, fetch_subject
 from warren.deploy.pipeline.locks import LockHeldError, build_stale_error, settle_lock
 from warren.deploy.pipeline.state import StateLostError, check_state, read_deployed_commit
 from warren.errors import WarrenError
 from warren.project.own_program import read_own_project
+from warren.project.yaml_values import parse_yaml
 from warren.values import value_at
 
 
@@ -138,7 +137,7 @@ def _read_epoch(stack: str, commit: str) -> int:
 
 
 def _read_dr(stack_file: str, key: str) -> object:
-    return value_at(yaml.safe_load(stack_file), "config", "warren:dr", key)
+    return value_at(parse_yaml(stack_file), "config", "warren:dr", key)
 
 
 def _run_git(*arguments: str) -> str:

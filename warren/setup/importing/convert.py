@@ -19,7 +19,7 @@ from warren.components.settings.rules.protection import Protection, judge_protec
 from warren.components.settings.rules.topology import PERMIT
 from warren.components.shared.json_types import JsonObject
 from warren.components.shared.quantities import parse_quantity_or_zero
-from warren.project import stack_text, yaml_file
+from warren.project import stack_text, yaml_file, yaml_values
 from warren.setup.importing import (
     applications,
     configuration,
@@ -172,9 +172,9 @@ def _assemble_values(
         values["external"] = source.clusters.settings
     if source.migrate_from:
         values["migration"] = {"from": source.migrate_from}
-    if has_more_values(values, yaml_file.MAX_VALUES):
+    if has_more_values(values, yaml_values.MAX_VALUES):
         raise standby.too_large_error(
-            f"{_describe_size(values)} exceed the {yaml_file.MAX_VALUES} values of a stack file."
+            f"{_describe_size(values)} exceed the {yaml_values.MAX_VALUES} values of a stack file."
         )
     return values
 

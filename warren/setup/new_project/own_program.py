@@ -7,9 +7,8 @@ import re
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from warren.components.settings.load import merge_common_broker
+from warren.project.yaml_values import format_yaml, parse_yaml
 from warren.setup.new_project.files import Files
 
 _TEMPLATE = Path(__file__).parent / "template" / "components"
@@ -42,7 +41,7 @@ def place_clusters_module(directory: Path, files: Files, cloud: str) -> Files:
 
 
 def _convert_stack_file(text: bytes) -> bytes:
-    document = yaml.safe_load(text)
+    document = parse_yaml(text.decode())
     config = document["config"]
     values = {
         key.removeprefix("warren:"): config.pop(key)
@@ -67,7 +66,7 @@ def _convert_stack_file(text: bytes) -> bytes:
     plain = json.loads(
         json.dumps(document)
     )  # YAML would write a value that stands twice as an alias
-    return (_HEADING + yaml.safe_dump(plain, sort_keys=False, width=200)).encode()
+    return (_HEADING + format_yaml(plain)).encode()
 
 
 def _convert_region(region: dict[str, Any], common: dict[str, Any]) -> dict[str, Any]:

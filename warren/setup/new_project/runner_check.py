@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, cast
 
-import yaml
+from warren.project.yaml_values import parse_yaml
 
 REMEDY = (
     "give the repository a variable RUNNER, and for a branch's preview RUNNER_PREVIEW, with the label of a "
@@ -54,7 +54,7 @@ def main(stack: str, runner: str, command: str = "") -> int:
         command: the workflow's. A renewal must not run the user's program, and a failover has no time to.
     """
     file = Path(f"Pulumi.{stack}.yaml")
-    config = cast("dict[str, Any]", yaml.safe_load(file.read_text("utf-8")).get("config") or {})
+    config = cast("dict[str, Any]", parse_yaml(file.read_text("utf-8")).get("config") or {})
     regions = restricted_regions(config)
     if not runner and "warren:regions" not in config and command in ("preview", "up", "drift"):
         regions = _list_restricted_clusters(stack)

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from warren.cli.roles_file import declare_roles, write_roles
 from warren.errors import WarrenError
 from warren.project.stack_file import edit_roles, format_diff, replace_file
 
@@ -148,3 +149,24 @@ def test_a_list_at_the_indentation_of_its_key_stays_valid_yaml(lost, wanted):
         "primary": "east",
         "standby": ["west"],
     }
+
+
+@pytest.mark.parametrize("is_declared", [True, False])
+def test_failover_keeps_line_ends_and_byte_order_mark(tmp_path: Path, is_declared: bool) -> None:
+    def save_on_windows(text: str) -> bytes:
+        return f"# Zürich 🐇\n{text}".replace("\n", "\r\n").encode("utf-8-sig")
+
+    file = tmp_path / "Pulumi.dev.yaml"
+    file.write_bytes(save_on_windows(BLOCK))
+    if is_declared:
+        declare_roles(file, "west", "east", 2, dry_run=False)
+    else:
+        write_roles(file, "west", "east", 2, keep=False, is_open=False)
+    assert file.read_bytes() == save_on_windows(edit_roles(BLOCK, "west", "east", 2))
+
+
+def test_ambiguous_values_elsewhere_do_not_stop_a_failover() -> None:
+    more = "  app:x: [yes, 2026-13-45, 0123, 14:00, !!binary aGk=, .nan]\n"
+    assert (
+        edit_roles(BLOCK + more, "west", "east", 2) == edit_roles(BLOCK, "west", "east", 2) + more
+    )

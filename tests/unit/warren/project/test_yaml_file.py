@@ -10,6 +10,7 @@ import pytest
 
 from warren.errors import WarrenError
 from warren.project.project import read_project
+from warren.project.yaml_values import format_yaml, parse_yaml
 
 LAUGHS = "a0: &a0 [x, x]\n" + "".join(
     f"a{n}: &a{n} [{', '.join([f'*a{n - 1}'] * 9)}]\n" for n in range(1, 12)
@@ -126,3 +127,35 @@ def test_no_break_space_inside_a_value_is_kept(tmp_path: Path) -> None:
         "warren:x": "10\u00a0km",
         "warren:y": "a:\u00a0b",
     }
+
+
+AS_PULUMI = {
+    "1e3": 1000,
+    "12e45": 1.2e46,
+    "1e-2": 0.01,
+    "1e999": "1e999",
+    "1e3Mi": "1e3Mi",
+    "0o17": 15,
+    "0X1F": 31,
+    "-.5": -0.5,
+    "4.0": 4,
+    "1.2.3": "1.2.3",
+    "y": "y",
+    "[&a x, &a y, *a]": ["x", "y", "y"],
+    "{a:\tb}": {"a": "b"},
+    "{1e3: a}": {"1000": "a"},
+}
+"""What `pulumi config --json` prints for each."""
+
+
+@pytest.mark.parametrize(("written", "value"), AS_PULUMI.items())
+def test_value_is_read_as_pulumi_reads_it(tmp_path: Path, written: str, value: object) -> None:
+    text = f"config:\n  warren:x: {written}\n"
+    write(tmp_path, text)
+    assert repr(read_project(tmp_path, "dev").config["warren:x"]) == repr(value)
+    assert repr(parse_yaml(text)["config"]["warren:x"]) == repr(value)
+
+
+@pytest.mark.parametrize("text", ["012345678901", "1234e56", "0o17", "2026-1-2", "no"])
+def test_text_that_looks_like_another_type_is_written_in_quotes(text: str) -> None:
+    assert format_yaml({"a": text, "b": 5, "c": 0.5}) == f"a: '{text}'\nb: 5\nc: 0.5\n"

@@ -21,11 +21,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
-import yaml
-
 from warren.components.shared.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
 from warren.project.project import Project
 from warren.project.suggestions import suggest_command
+from warren.project.yaml_values import format_yaml, parse_yaml
 from warren.values import value_at
 
 PASSPHRASE = "PULUMI_CONFIG_PASSPHRASE"  # noqa: S105 - a variable's name
@@ -137,7 +136,7 @@ def write_settings_copy(project: Project, base: Path | None = None) -> Path:
     directory.mkdir(parents=True, exist_ok=True, mode=0o700)
     main = _read_yaml_mapping(project.directory / "Pulumi.yaml")
     stub = {key: main[key] for key in ("name", "description", "backend") if key in main}
-    (directory / "Pulumi.yaml").write_text(yaml.safe_dump({**stub, "runtime": "python"}))
+    (directory / "Pulumi.yaml").write_text(format_yaml({**stub, "runtime": "python"}))
     name = f"Pulumi.{project.stack}.yaml"
     given = _read_yaml_mapping(project.directory / name)
     copy = directory / name
@@ -148,7 +147,7 @@ def write_settings_copy(project: Project, base: Path | None = None) -> Path:
     for key in (CHECKED_LOSSES, LIVE_ROLE):
         if key in project.config:
             given["config"] = {**(given.get("config") or {}), key: project.config[key]}
-    copy.write_text(yaml.safe_dump(given, sort_keys=False))
+    copy.write_text(format_yaml(given))
     return copy
 
 
@@ -234,7 +233,7 @@ def _has_private_resources(project: Project) -> bool:
 
 def _read_yaml_mapping(file: Path) -> dict[str, Any]:
     try:
-        content = yaml.safe_load(file.read_text())
+        content = parse_yaml(file.read_text("utf-8"))
     except FileNotFoundError:
         return {}
     return cast("dict[str, Any]", content) if isinstance(content, dict) else {}

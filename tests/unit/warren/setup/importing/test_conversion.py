@@ -14,7 +14,7 @@ from warren.components.regions import document_size
 from warren.components.settings.rules.topology import PERMIT
 from warren.components.shared import document_compression as packing
 from warren.errors import WarrenError
-from warren.project import yaml_file
+from warren.project import yaml_file, yaml_values
 from warren.setup.importing import files, standby
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.source import ImportSource
@@ -138,7 +138,7 @@ def test_copies_are_off_only_if_they_do_not_fit_when_packed(limit, shape, monkey
 
 
 @pytest.mark.parametrize(
-    "limit", [(yaml_file, "MAX_VALUES"), (yaml_file, "MAX_BYTES"), (standby, "MAX_OBJECT_BYTES")]
+    "limit", [(yaml_values, "MAX_VALUES"), (yaml_file, "MAX_BYTES"), (standby, "MAX_OBJECT_BYTES")]
 )
 def test_a_topology_that_no_stack_can_hold_is_refused(limit, monkeypatch):
     monkeypatch.setattr(*limit, 100)
