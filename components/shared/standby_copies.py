@@ -12,9 +12,6 @@ from typing import Any
 COPIES_COMPONENTS = "warren.components.legacy.copies"
 """The package of the copies' settings and resources."""
 
-COPIES_COMMANDS = "warren.legacy.copies"
-"""The package that acts on the copies of a running stack."""
-
 
 def import_copies_hooks(package: str, module: str) -> Any:
     """Imports a module of one of the two packages."""

@@ -14,7 +14,6 @@ from tests.support.dev_values import stack_with_shape
 from tests.support.recorder import Recording, record
 from warren.components.program import build
 from warren.components.settings import parse
-from warren.legacy.copies.replay.request import ReplayQueue, encode_request
 from warren.recover.journal.journal import create_entry
 from warren.recover.journal.records import format_request
 from warren.recover.promotion.actions import build_role
@@ -69,15 +68,12 @@ def documents() -> dict[str, Any]:
     secret = linked.find_one("kubernetes:core/v1:Secret", "east-definitions").inputs["stringData"]
     definitions = json.loads(secret["definitions.json"])
     del definitions["revision"]  # as the Job does before it applies the document
-    marks = {"orders.work": 1795578919137, "orders.audit": None}
-    queues = [ReplayQueue("shop", name, ["orders"], mark, None) for name, mark in marks.items()]
     return {
         **{f"configuration-{name}": json.loads(data["orders.json"]) for name, data in maps.items()},
         "definitions": definitions,
         "replication": _replication(),
-        "replay-order": json.loads(encode_request("one", queues, 2000, again=False)),
         "promotion-request": json.loads(
-            format_request(replace(create_entry("west", "east", 2), identity="one"), 2000)
+            format_request(replace(create_entry("west", "east", 2), identity="one"))
         ),
         "roles": [build_role(2, "west"), build_role(3, "west", {"east": "west"})],
     }

@@ -1,9 +1,6 @@
 """The documents that are exchanged with the programs in Erlang, as Python writes and reads them."""
 
-import json
-
 from tests.golden.documents import REWRITE, answers, read
-from warren.legacy.copies.replay.request import parse_progress
 from warren.recover.detection.agent_reports import Lag, parse_agent_report, read_link_lag
 from warren.recover.detection.roles import parse_role
 from warren.recover.detection.unprotected import (
@@ -30,14 +27,8 @@ def test_python_parses_every_field_of_the_agents_documents():
     assert (told.heard, told.serving) == ({"east": True}, {"east": True})
     assert read_link_lag("east.west:shop:copy", "east", "west", {"west": state}) == Lag(4.0)
     own, received = read_own_inventory(state, "east"), read_received_inventory(state, "east")
-    assert own == Inventory(
-        94_000, 1.0, [UnprotectedQueue("shop/tasks", "undeclared", 3)], {"shop/a"}
-    )
-    assert received == Inventory(
-        93_000, 1.0, [UnprotectedQueue("shop/tasks", "undeclared", 100)], set()
-    )
+    assert own == Inventory(94_000, 1.0, [UnprotectedQueue("shop/tasks", "undeclared", 3)])
+    assert received == Inventory(93_000, 1.0, [UnprotectedQueue("shop/tasks", "undeclared", 100)])
     (promotion,) = read_records("west", read("promotions"))
     assert (promotion.kind, promotion.lost, promotion.to) == ("failover", "east", "west")
     assert (promotion.clock, promotion.given) == (100_000, {"east": {"shop/orders.work": 80_000}})
-    (job,) = parse_progress(json.dumps(read("replay-progress"))).jobs
-    assert all(vars(job).values())

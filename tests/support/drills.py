@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from tests.unit.warren.recover.estate import BOTH
+from tests.unit.warren.recover import estate
 from warren.components.shared.client_settings import ClientOutputs, Endpoint
 from warren.recover.drill import drill
 from warren.recover.drill.drill import (
@@ -18,7 +18,7 @@ PLACE = ProbeRoute("shop", "orders", "work", "drill", "drill")
 WANTED = DrillOptions("west", PLACE, 100, 0, stay=False, max_pause=3)
 _END = Endpoint("192.0.2.1", 5671, "rabbit.lab", 10)
 KNOWN = replace(
-    BOTH,
+    estate.KNOWN,
     users={"drill": "secret"},
     client=ClientOutputs(_END, {"east": _END, "west": _END}, {"drill": ["shop"]}),
 )

@@ -44,7 +44,7 @@ SEQUENCES: dict[str, list[Row]] = {
         (f"{OVER} ! epoch", DEGRADED, "UNFINISHED: 'warren failover --to west --lost east'"),
         (OVER, DEGRADED, "primary west, epoch @2"),
         ("heal east", DEGRADED, "failback --to east"),
-        (f"{BACK} ! recovered", DEGRADED, "UNFINISHED: 'warren failback --to east'"),
+        (f"{BACK} ! handed over", DEGRADED, "UNFINISHED: 'warren failback --to east'"),
         (f"{BACK} ! closed", DEGRADED, "UNFINISHED: 'warren failback --to east'"),
         (BACK, HEALTHY, "primary east, epoch @3"),
     ],

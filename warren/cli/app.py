@@ -48,7 +48,6 @@ from warren.cli.up import up
 from warren.cli.upgrade import upgrade
 from warren.cli.workflows import workflows
 from warren.components import __version__
-from warren.components.shared.standby_copies import COPIES_COMMANDS, import_copies_hooks
 from warren.errors import WarrenError, read_program_fault
 from warren.project.stopping import INTERRUPTED
 
@@ -95,13 +94,12 @@ GROUPS = {
 """The commands under the headings of `--help`."""
 
 
-def _add_command(command: Callable[..., None], heading: str | None) -> None:
+def _add_command(command: Callable[..., None], heading: str) -> None:
     name = command.__name__.strip("_").replace("_", "-")
     app.command(
         name,
         cls=RecordingCommand,
         rich_help_panel=heading,
-        hidden=heading is None,
         context_settings={"token_normalize_func": partial(current_flag, name)},
     )(command)
 
@@ -109,9 +107,6 @@ def _add_command(command: Callable[..., None], heading: str | None) -> None:
 for _heading, _commands in GROUPS.items():
     for _command in _commands:
         _add_command(_command, _heading)
-# `--help` knows no stack, so it lists only what applies to all.
-for _command in import_copies_hooks(COPIES_COMMANDS, "commands").COMMANDS:
-    _add_command(_command, None)
 
 
 def _settings_error_text(error: Exception) -> str | None:

@@ -54,7 +54,7 @@ Rebuilt = Annotated[
     ),
 ]
 Margin = Annotated[float, duration_option(None)]
-"""It has an effect only with standby copies, and docs/replay.md describes it."""
+"""It has an effect only on a backup of standby copies (docs/backup.md)."""
 KeepFile = Annotated[
     bool,
     typer.Option(

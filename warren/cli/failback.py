@@ -7,10 +7,9 @@ from typing import Annotated
 
 import typer
 
-from warren.cli.common import Cwd, DryRun, EngineName, Json, KeepFile, Margin, StackName, Yes
+from warren.cli.common import Cwd, DryRun, EngineName, Json, KeepFile, StackName, Yes
 from warren.cli.promotion import (
     Force,
-    KeepLeftovers,
     PromotionOptions,
     Without,
     run_planned_promotion,
@@ -27,9 +26,7 @@ def failback(
     ],
     stack: StackName = "dev",
     without: Without = None,
-    margin: Margin = 0.1,
     force: Force = False,
-    keep_leftovers: KeepLeftovers = False,
     keep_file: KeepFile = False,
     dry_run: DryRun = False,
     yes: Yes = False,
@@ -53,6 +50,6 @@ def failback(
     outputs = load_outputs(directory, stack, engine, access, [to], without or ())
     file = locate_roles(directory, stack, access, outputs)
     run_planned_promotion(
-        Failback(outputs, to, directory, without or (), keep_leftovers=keep_leftovers),
-        PromotionOptions(to, file, margin, force, keep_file, dry_run, yes, as_json),
+        Failback(outputs, to, directory, without or ()),
+        PromotionOptions(to, file, force, keep_file, dry_run, yes, as_json),
     )

@@ -17,7 +17,6 @@ from warren.cli.common import (
     EngineName,
     Json,
     KeepFile,
-    Margin,
     StackName,
     Yes,
     print_json,
@@ -40,7 +39,6 @@ from warren.components.shared.stack_outputs import StackOutputs
 from warren.deploy.outputs import load_declared_roles, load_outputs
 from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command
-from warren.recover.decision.readiness import MARGIN_SECONDS
 from warren.recover.promotion.failover import Failover
 from warren.recover.promotion.reopening import Reopening
 from warren.recover.promotion.text import format_failover_plan, format_failover_result
@@ -63,7 +61,6 @@ def failover(
             "repeated. It is not contacted, and is added to dr.lost.",
         ),
     ] = None,
-    margin: Margin = MARGIN_SECONDS,
     order: Annotated[
         bool,
         typer.Option(
@@ -133,9 +130,9 @@ def failover(
             declare_roles(file, to, lost, preflight.epoch, dry_run=dry_run, without=without)
         )
         return
-    procedure = promotion.plan(preflight, round(margin * 1000), order=order)
+    procedure = promotion.plan(preflight, order=order)
     document = {"schema": SCHEMA, "to": to, "lost": lost, **preflight.to_json()}
-    options = PromotionOptions(to, file, margin, force, keep_file, dry_run, yes, as_json)
+    options = PromotionOptions(to, file, force, keep_file, dry_run, yes, as_json)
     unfinished = promotion.has_unfinished_run()
     # Where each region serves traffic of its own, this is how one is taken out of service too.
     alive = preflight.heard and preflight.taken is None and promotion.wait_for_source_heartbeats()
@@ -145,7 +142,7 @@ def failover(
         if reopening := retry_while_silent(
             partial(promotion.plan_reopening, preflight), print_progress
         ):
-            if preflight.replica and preflight.replica.outdated and not (force or dry_run):
+            if preflight.replica.outdated and not (force or dry_run):
                 raise _build_outdated_error(to, lost)
             _reopen(reopening, options, document, gone, without)
         else:
@@ -167,7 +164,7 @@ def failover(
         to,
         f"'failover' {effect}",
         aim,
-        run=lambda: procedure.run(print_progress, print_progress),
+        run=lambda: procedure.run(print_progress),
         guard=refuse_unsafe_failover,
     )
     run_promotion(
@@ -176,7 +173,7 @@ def failover(
         proposal,
         document,
         write_file,
-        format_failover_result,
+        partial(format_failover_result, to=to, lost=lost),
     )
 
 

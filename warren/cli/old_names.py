@@ -12,9 +12,7 @@ COMMAND_FLAGS: Mapping[str, Mapping[str, str]] = {
     "dashboard": {"html": "report"},
     "disconnect": {"in": "region"},
     "drill": {"seconds": "duration"},
-    "leftovers": {"in": "region"},
     "load": {"html": "report"},
-    "replay": {"in": "region"},
     "restore": {"to": "at", "in": "region"},
 }
 """The same for the options of single commands."""

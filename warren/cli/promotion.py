@@ -34,10 +34,6 @@ Force = Annotated[
 ]
 
 
-KeepLeftovers = Annotated[bool, typer.Option("--keep-leftovers", hidden=True)]
-"""It has an effect only with standby copies, and docs/replay.md describes it."""
-
-
 @dataclass(frozen=True)
 class PromotionOptions:
     """The options of a promotion.
@@ -45,7 +41,6 @@ class PromotionOptions:
     Attributes:
         to: the new primary.
         file: where the roles are declared.
-        margin: the value of `--margin`, in seconds.
         force: ignore what blocks the change.
         keep_file: do not write the stack file.
         dry_run: only show what would be done.
@@ -54,7 +49,6 @@ class PromotionOptions:
 
     to: str
     file: RolesPlace
-    margin: float
     force: bool
     keep_file: bool
     dry_run: bool
@@ -69,8 +63,8 @@ def run_planned_promotion(switchover: Switchover, options: PromotionOptions) -> 
         WarrenError: something blocks the change, or a step failed.
     """
     to, preflight = options.to, retry_while_silent(switchover.run_preflight, print_progress)
-    procedure = switchover.plan(preflight, round(options.margin * 1000), force=options.force)
-    document = {"schema": f"warren.{procedure.scope.kind}/1", "to": to, **procedure.to_json()}
+    procedure = switchover.plan(preflight, force=options.force)
+    document = {"schema": f"warren.{procedure.scope.kind}/1", "to": to, **preflight.to_json()}
     write_file = partial(write_roles, options.file, to, "", preflight.epoch)
     is_active_active = preflight.taken is not None
     if preflight.done and not switchover.has_unfinished_run(preflight):
@@ -86,7 +80,7 @@ def run_planned_promotion(switchover: Switchover, options: PromotionOptions) -> 
         to,
         f"'{procedure.scope.kind}' {effect}",
         aim,
-        run=lambda: procedure.run(print_progress, print_progress),
+        run=lambda: procedure.run(print_progress),
         guard=lambda: refuse_blocked(preflight.reasons, force=options.force),
     )
     run_promotion(

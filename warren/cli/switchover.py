@@ -7,10 +7,9 @@ from typing import Annotated
 
 import typer
 
-from warren.cli.common import Cwd, DryRun, EngineName, Json, KeepFile, Margin, StackName, Yes
+from warren.cli.common import Cwd, DryRun, EngineName, Json, KeepFile, StackName, Yes
 from warren.cli.promotion import (
     Force,
-    KeepLeftovers,
     PromotionOptions,
     Without,
     run_planned_promotion,
@@ -25,9 +24,7 @@ def switchover(
     to: Annotated[str, typer.Option("--to", description="The region that becomes primary.")],
     stack: StackName = "dev",
     without: Without = None,
-    margin: Margin = 0.1,
     force: Force = False,
-    keep_leftovers: KeepLeftovers = False,
     keep_file: KeepFile = False,
     dry_run: DryRun = False,
     yes: Yes = False,
@@ -51,6 +48,6 @@ def switchover(
     outputs = load_outputs(directory, stack, engine, access, [to], without or ())
     file = locate_roles(directory, stack, access, outputs)
     run_planned_promotion(
-        Switchover(outputs, to, directory, without or (), keep_leftovers=keep_leftovers),
-        PromotionOptions(to, file, margin, force, keep_file, dry_run, yes, as_json),
+        Switchover(outputs, to, directory, without or ()),
+        PromotionOptions(to, file, force, keep_file, dry_run, yes, as_json),
     )

@@ -61,7 +61,7 @@ def fetch_state(
 
 
 def list_brokers(state: AgentState | None, which: Literal["running", "absent"]) -> list[str]:
-    """Returns the pods of the brokers that an agent finds running, or absent; earlier releases name none."""
+    """Returns the pods of the brokers that an agent finds running, or absent."""
     brokers = cast("Mapping[str, list[str]]", (state or {}).get("brokers") or {})
     return [parse_pod_name(node) for node in brokers.get(which, [])]
 

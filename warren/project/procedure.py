@@ -18,13 +18,11 @@ class Step:
         description: What the step will do, as the dry run prints it.
         action: Does the work, and may return a line of output. It must be safe to repeat.
         name: The name under which a journal stores the step. It never changes between releases.
-        follow_up: Runs once the step has been recorded.
     """
 
     description: str
     action: Callable[[], object]
     name: str = ""
-    follow_up: Callable[[], object] = do_nothing
 
 
 @dataclass
@@ -66,4 +64,3 @@ class Procedure:
         for number, step in enumerate(self.steps, 1):
             announce(number, step)
             record(step, step.action())
-            step.follow_up()

@@ -108,7 +108,7 @@ def test_a_failover_by_command_delivers_the_messages(roles, outputs):
     primary, standby = roles
     publish_and_replicate(primary, standby)
     failover = Failover(outputs, standby.name, primary.name, Path(), ())
-    failover.plan(failover.run_preflight(None), 0, order=False).run(print, print)
+    failover.plan(failover.run_preflight(None), order=False).run(print)
     assert standby.consume("orders", 1) == [b"order"]
 
 

@@ -48,7 +48,7 @@ def test_failover_back_ends_and_gives_out_offsets_beyond_the_missed_epoch(voters
         # The stack file has the roles of the first failover.
         declared = replace(outputs, primary=second.name, epoch=read_epoch(second))
         failover = Failover(declared, first.name, second.name, Path(), ["north"])
-        failover.plan(failover.run_preflight(None), 0, order=False).run(print, print)
+        failover.plan(failover.run_preflight(None), order=False).run(print)
         assert first.count("readings") > second.count("readings")
 
 

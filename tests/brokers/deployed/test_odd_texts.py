@@ -141,7 +141,7 @@ def test_a_failover_restores_every_message(roles, outputs):
     counts = primary.evaluate(_COUNT_MESSAGES)
     assert primary.fetch_page("/primary")
     failover = Failover(outputs, standby.name, primary.name, Path(), ())
-    failover.plan(failover.run_preflight(None), 0, order=False).run(print, print)
+    failover.plan(failover.run_preflight(None), order=False).run(print)
     wait_for_value(lambda: standby.evaluate(_COUNT_MESSAGES), counts)
     assert standby.consume("orders") == [b"order"]
 

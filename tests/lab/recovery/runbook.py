@@ -1,4 +1,4 @@
-"""The commands of the pages on failovers, failbacks and drills, and of docs/replay.md, run as written."""
+"""The commands of the pages on failovers, failbacks and drills, run as written."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 from tests.lab.conftest import ROOT
 from tests.lab.fenced import ARGUMENTS, Roles
 
-RUNBOOK, REPLAY = ("disaster-recovery.md", "failback.md", "drills.md"), ("replay.md",)
+RUNBOOK = ("disaster-recovery.md", "failback.md", "drills.md")
 GLASS = "CONTEXT-OF-WEST"
 RAN: set[str] = set()
 ANSWERS = {"status": (0, 1), "drill": (0, 4)}
@@ -21,9 +21,9 @@ ANSWERS = {"status": (0, 1), "drill": (0, 4)}
 it may be on a machine that is busy. What a drill has to come to is held in `replication`."""
 
 
-def runbook_commands(pages: tuple[str, ...] = RUNBOOK) -> list[str]:
+def runbook_commands() -> list[str]:
     """The commands that stand on lines of their own, without their comments and their stack."""
-    text = "".join((ROOT / "docs" / page).read_text("utf-8") for page in pages)
+    text = "".join((ROOT / "docs" / page).read_text("utf-8") for page in RUNBOOK)
     lines = re.findall(r"^    ((?:warren|python) .+)$", text, re.MULTILINE)
     return [re.sub(r" --stack \w+", "", line.partition(" #")[0]).strip() for line in lines]
 
@@ -34,7 +34,6 @@ def run_runbook_command(
     typed: str = "",
     *,
     where: Path | None = None,
-    pages: tuple[str, ...] = RUNBOOK,
 ) -> str:
     """Runs a command of the page; what it said.
 
@@ -43,9 +42,8 @@ def run_runbook_command(
         line: as it stands there, without `--stack`: it runs on the lab's stack.
         typed: the region's name, where it is asked for.
         where: the working directory, if it is not the project's.
-        pages: the pages of which one has the command.
     """
-    assert line in runbook_commands(pages), f"none of {pages} says: {line}"
+    assert line in runbook_commands(), f"none of {RUNBOOK} says: {line}"
     RAN.add(line)
     words = shlex.split(line)
     module, rest = ("warren", words[1:]) if words[0] == "warren" else (words[2], words[3:])

@@ -92,7 +92,7 @@ def test_command_mentioned_in_prose_exists(page: str, command: str) -> None:
     [
         "warren failovr --to west",
         "warren failover --to west --looser east",
-        "warren replay --of east --margin",
+        "warren failover --to west --lost",
         "lab cut",
     ],
 )

@@ -7,7 +7,6 @@ from typing import Any
 from warren.components.shared.client_settings import build_client_document
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.project.suggestions import suggest_command
 from warren.values import MASK
 
 
@@ -24,10 +23,13 @@ def client_document(
 
     Raises:
         WarrenError: there is no such user, region or vhost, or its password is not known; or the outputs are
-            of another version.
+            a region's copy, without client settings.
     """
     if (client := outputs.client) is None:
-        raise _old_outputs_error()
+        raise WarrenError(
+            "The regions' copy of the stack's outputs has no client settings.",
+            "Run the command where the stack's state is at hand.",
+        )
     _refuse_unknown("application user", user, client.vhosts)
     if region is not None:
         _refuse_unknown("region", region, client.regions)
@@ -55,13 +57,6 @@ def warn_of_missing_zone(outputs: StackOutputs[str]) -> str | None:
     return (
         f"without {zone}, {client.global_.host} resolves only if your own DNS "
         f"has it. For the primary's address, add --region {outputs.primary}"
-    )
-
-
-def _old_outputs_error() -> WarrenError:
-    return WarrenError(
-        "The stack's outputs are from another version of warren, without client settings.",
-        f"Run `{suggest_command('warren up')}` to update them.",
     )
 
 

@@ -19,7 +19,6 @@ from warren.components.shared.link_monitoring import (
     RequiredBinding,
 )
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.observe.status.copies_hooks import Depths, import_copies_status
 from warren.recover.detection import agent_reports
 from warren.recover.detection.replicas import read_replica
 
@@ -30,6 +29,9 @@ Report = Mapping[str, Any]
 
 Reports = Mapping[tuple[str, str], Sequence[Report] | None]
 """Reports by region and path; None if the region did not answer."""
+
+Depths = Mapping[tuple[str, str, str], int | None]
+"""Message counts by region, vhost and queue; None if unknown."""
 
 Bindings = Mapping[tuple[str, str], Sequence[Report]]
 """The answers to /api/bindings/<vhost>, by region and vhost."""
@@ -73,10 +75,9 @@ class LinkStatus:
     Attributes:
         state: as RabbitMQ reports it ("running", "starting", ...). Also "missing" if there is no report,
             "unknown" if the region does not answer, "ended" if its work is done, "silent" if it is running
-            without its upstream binding, "incomplete" if it is running and a copy has a gap, "contended" if
+            without its upstream binding, "incomplete" if a replica has a gap, "contended" if
             an orphaned connection consumes from the same queue, "standby" if it leads to the primary and
             its region is closed.
-        copies: its standby copies.
         lag_messages: messages that wait in the upstream; None if unknown.
         waits: whether it has an upstream queue of its own. Links that read a stream or an application's queue
             have none.
@@ -85,7 +86,7 @@ class LinkStatus:
         rivals: connections that consume from the same queue.
         lag_seconds: its lag as the agents measure it; None if they do not answer.
         lag_at_least: nothing has arrived since the measurement started, so the lag may be larger.
-        lasting: problems that waiting does not solve, such as a gap in a copy.
+        lasting: problems that waiting does not solve, such as a stream that can't be replicated.
     """
 
     name: str
@@ -97,7 +98,6 @@ class LinkStatus:
     problems: list[str] = field(default_factory=list[str])
     restarts: list[LinkRestart] = field(default_factory=list[LinkRestart])
     rivals: list[RivalConsumer] = field(default_factory=list[RivalConsumer])
-    copies: list[Any] = field(default_factory=list[Any])
     lag_seconds: float | None = None
     lag_at_least: bool = False
     waits: bool = True
@@ -146,20 +146,13 @@ def assess_link(
     lag = agent_reports.read_link_lag(spec.name, spec.from_, spec.to, states or {})
     if lag is not None:
         status.lag_seconds, status.lag_at_least = lag.seconds, lag.at_least
-    details, lacking = import_copies_status().inspect_link(spec, depths, states or {})
-    status.copies += details
-    if lacking and status.state == "running":
-        status.state = "incomplete"
-    status.problems += lacking
-    status.lasting = [text for text, passing in lacking.items() if not passing]
     return status
 
 
 def assess_link_of_lost_region(
     spec: LinkOutputs, depths: Depths, states: agent_reports.States | None = None
 ) -> LinkStatus:
-    """Returns the status of a link from or to a lost region: only the copies and waiting messages at its
-    other end.
+    """Returns the status of a link from or to a lost region: only what its other end knows of it.
 
     Its state is unknown, and waiting solves none of its problems.
 
@@ -169,9 +162,8 @@ def assess_link_of_lost_region(
         states: reports of the other regions' agents.
     """
     status = assess_link(spec, {}, depths, states=states)
-    if spec.kind == REPLICATION:  # that nothing arrives from a lost region is no news
-        status.problems = status.lasting
-    status.state, status.lasting = "unknown", list(status.problems)
+    # That nothing arrives from a lost region is no news.
+    status.state, status.problems = "unknown", list(status.lasting)
     return status
 
 

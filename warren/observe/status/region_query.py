@@ -28,7 +28,7 @@ from warren.observe.status import capacity, drift, parameters, pending, placemen
 from warren.observe.status import undeclared as kept
 from warren.observe.status.autoscaler import is_autoscaled, list_autoscaler_problems
 from warren.observe.status.certificates import fetch_certificates
-from warren.observe.status.copies_hooks import import_copies_status
+from warren.observe.status.former_copies import read_former_copies
 from warren.observe.status.invalid_names import (
     describe_invalid_definitions,
     describe_invalid_names,
@@ -37,7 +37,6 @@ from warren.observe.status.invalid_names import (
 from warren.observe.status.links import Report
 from warren.observe.status.owned_drift import advise_repair, describe_owned_drift
 from warren.observe.status.status_model import RegionStatus
-from warren.observe.status.unprotected import list_uncopied_queues
 from warren.project.suggestions import suggest_command, suggest_kubectl
 from warren.recover.detection import agent_reports, roles
 from warren.recover.journal.entry import Entry
@@ -257,6 +256,9 @@ def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) 
                     answers.undeclared = kept.read_kept(
                         administrator, kubectl(f"exec {pod} -c rabbitmq --")
                     )
+                    region.former_copies = read_former_copies(
+                        administrator, answers.definitions or {}, brokers.declared.document
+                    )
                     # The list waits for brokers that are away.
                     if 1 < region.nodes_wanted <= region.nodes_ready and not agent.list_brokers(
                         answers.measured, "absent"
@@ -284,8 +286,12 @@ def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) 
             failures = []
             break
     region.problems += [*differing, *alarms, *failures]
-    region.notes, region.removable = answers.undeclared.notes, answers.undeclared.removable
     in_broker = kubectl(f"exec {pods[0]} -c rabbitmq --")
+    region.removable = answers.undeclared.removable
+    region.notes = [
+        *answers.undeclared.notes,
+        *(queue.describe(in_broker) for queue in region.former_copies),
+    ]
     invalid = [
         *describe_invalid_names(answers.measured, in_broker),
         *describe_invalid_definitions(answers.definitions, in_broker),
@@ -300,12 +306,10 @@ def _compare_definitions(
     brokers: RegionBrokers, management: Management, answers: RegionAnswers
 ) -> list[str]:
     """Adds what follows from the declared definitions to `answers`, and returns the differences as text."""
-    name, outputs, region = brokers.name, brokers.outputs, answers.region
+    region = answers.region
     try:
         wanted = brokers.declared
         region.fenced = is_fenced(wanted.document)
-        if any(spec.role == "standby" for spec in outputs.regions.values()):
-            region.uncopied = list_uncopied_queues(wanted.document, name, outputs.links)
         documents = [wanted.document, *(owner.document for owner in answers.owners)]
         live = drift.fetch_definitions(management, wanted.password, documents)
         region.drift = (
@@ -371,8 +375,6 @@ def _add_link_answers(
         for item in watch.backlog
         if item.region == name
     }
-    copies = import_copies_status()
-    asked.update(*(copies.list_counted_queues(watch, name) for watch in watched))
     for vhost, queue in asked:
         if counts:
             answer = management.get(api_path("queues", vhost, queue))

@@ -11,7 +11,6 @@ from pathlib import Path
 
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.observe.status import region_query, unprotected
-from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import assess_link, assess_link_of_lost_region, assess_standby_link
 from warren.observe.status.owners import QueriedStack, assess_owned_links
 from warren.observe.status.region_query import RegionAnswers
@@ -21,7 +20,7 @@ from warren.project.declared_roles import DeclaredRoles
 from warren.project.suggestions import suggest_command
 from warren.recover.decision import unfinished
 from warren.recover.decision.program_roles import describe_program_change
-from warren.recover.decision.readiness import Readiness
+from warren.recover.decision.readiness import Readiness, assess_readiness
 from warren.recover.decision.stack_file import compare_declared_roles, compare_with_lost_primary
 from warren.recover.detection import roles
 from warren.recover.detection.agent_reports import States
@@ -29,7 +28,6 @@ from warren.recover.detection.replicas import describe_notices
 from warren.recover.detection.revisions import describe_outdated, has_revision, is_outdated
 from warren.recover.detection.trouble import collect_signals, diagnose_regions
 from warren.recover.detection.voters import list_stall_problems, list_voter_problems, parse_voters
-from warren.recover.promotion.delivery_method import assess_readiness
 
 
 def fetch_status(
@@ -124,12 +122,11 @@ def assess_stack(
     if primary in voters:
         regions[primary].problems += list_stall_problems(voters[primary])
     journals = [item.journal for item in found.values()]
-    left = _flag_unreplicated_regions(outputs, primary, found)
     for item in found.values():
         item.region.problems += unfinished.describe_running(item.journal)
     if declared is not None:
         # Only if its API answers: otherwise `up` would wait for it.
-        for name in {one for one in back if regions[one].reachable} - left:
+        for name in (one for one in back if regions[one].reachable):
             was_primary = any(entry.lost == name for journal in journals for entry in journal[-1:])
             failback = f"; or, to fail back: {suggest_command(f'warren failback --to {name}')}"
             regions[name].add_lasting_problem(
@@ -198,9 +195,6 @@ def assess_stack(
             *unprotected.describe_unlinked_standbys(
                 (name for name, spec in outputs.regions.items() if spec.role == "standby"),
                 outputs.links,
-            ),
-            *unprotected.describe_uncopied_queues(
-                regions[primary].uncopied if primary in regions else [], primary
             ),
             *unprotected.describe_inventories(serving, standbys, outputs.links, states),
             *unprotected.describe_client_losses(serving, states),
@@ -355,20 +349,3 @@ def _suggest_reopening(name: str, primary: str, regions: Mapping[str, RegionStat
     lost = " --without ".join(sorted(silent, key=lambda other: regions[other].role == "active"))
     command = suggest_command(f"warren failover --to {name} --lost {lost}")
     return [f"if no other region serves applications, open it: {command}"]
-
-
-def _flag_unreplicated_regions(
-    outputs: StackOutputs[str], primary: str, found: Mapping[str, RegionAnswers]
-) -> set[str]:
-    """Finds regions that are back with undelivered messages, and adds that to their problems."""
-    if primary not in found:
-        return set()
-    left: set[str] = set()
-    problems = import_copies_status().describe_undelivered_regions(
-        primary, outputs.links, found[primary].journal, found[primary].measured
-    )
-    for name, problem in problems.items():
-        if name in found and found[name].region.fence is not None:
-            found[name].region.add_lasting_problem(problem)
-            left.add(name)
-    return left

@@ -8,6 +8,7 @@ from typing import Any, Literal
 
 from warren.observe.status.certificates import CertificateStatus
 from warren.observe.status.drift import Drift
+from warren.observe.status.former_copies import FormerCopy
 from warren.observe.status.links import LinkStatus
 from warren.observe.status.placement import BrokerPlacement
 from warren.recover.decision.readiness import Readiness
@@ -44,7 +45,7 @@ class RegionStatus:
         lost: whether it is in `dr.lost`, and was skipped.
         trouble: the problem that keeps it from being reached; None if there is none.
         lasting: problems that waiting does not solve.
-        uncopied: declared queues ("vhost/queue") whose messages no other region gets a copy of.
+        former_copies: the queues and streams of standby copies that still hold messages.
         was: its former role, if another region has taken that over; "" otherwise.
         notes: information that is no problem.
         removable: undeclared queues and vhosts that were kept, and that the topology job would delete now.
@@ -73,7 +74,7 @@ class RegionStatus:
     lost: bool = False
     trouble: Trouble | None = None
     lasting: list[str] = field(default_factory=list[str])
-    uncopied: list[str] = field(default_factory=list[str])
+    former_copies: list[FormerCopy] = field(default_factory=list[FormerCopy])
     was: str = ""
     notes: list[str] = field(default_factory=list[str])
     removable: list[str] = field(default_factory=list[str])
@@ -100,7 +101,7 @@ class StackStatus:
         primary: the region.
         epoch: the primary's epoch.
         links: all of them.
-        failover: readiness of each standby with copies of the primary.
+        failover: readiness of each standby with a replica of the primary.
         unfinished: an unfinished promotion; None if there is none.
         general: problems of the stack as a whole. Waiting does not solve them.
         notes: information that is no problem.

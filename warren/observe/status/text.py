@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import LinkStatus
 from warren.observe.status.owned_drift import advise_repair
 from warren.observe.status.status_model import StackStatus
@@ -98,15 +97,11 @@ def _suggest_failover(status: StackStatus) -> Iterator[str]:
 def _describe_silent_primary(status: StackStatus) -> Iterator[str]:
     """Yields until when each standby has the messages of a silent primary."""
     for name, ready in sorted(status.failover.items()):
-        if not ready.silent_seconds or ready.copied_until is None:
-            continue
-        if ready.replica is not None:
+        if ready.silent_seconds and ready.copied_until is not None:
             yield (
                 f"The replica in {name} has {ready.replica.messages} messages: all that {status.primary} "
                 f"confirmed until {format_clock_time(ready.copied_until)}, and that were not acknowledged."
             )
-
-        yield from import_copies_status().describe_completeness(name, status.primary, ready)
 
 
 def _describe_unfinished_promotion(status: StackStatus) -> list[str]:

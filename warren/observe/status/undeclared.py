@@ -16,6 +16,7 @@ from warren.clients.rabbitmq import Management
 from warren.clients.stack.queues import QUEUES_WITH_STATISTICS, read_message_count
 from warren.clients.stack.region import RESERVED_PREFIXES, api_path
 from warren.components.shared.json_types import JsonMapping
+from warren.observe.status.former_copies import is_former_copy
 from warren.project.printable import quote_for_shell
 from warren.project.suggestions import suggest_command
 
@@ -78,7 +79,8 @@ def describe_kept(
         queue = live.get((names[0], names[1]))
         if _can_be_deleted(queue, entry, now):
             kept.removable.append(f"queue {names[1]} in vhost {names[0]}")
-        if queue is not None and queue.get("messages") != 0 and names[:1] not in reasons:
+        is_named_elsewhere = names[:1] in reasons or is_former_copy(names[1])
+        if queue is not None and queue.get("messages") != 0 and not is_named_elsewhere:
             kept.notes.append(_describe_queue(queue, kubectl))
     return kept
 
@@ -129,7 +131,7 @@ def _describe_vhost(
     others = [queue for queue, end in zip(queues, ends, strict=True) if end is None]
     if others:
         return (
-            f"{head}, and is kept for {', '.join(_list_queues(others))}. Nothing is copied to other regions "
+            f"{head}, and is kept for {', '.join(_list_queues(others))}. Nothing is replicated "
             f"any more. Consume the messages, then run {up}. To discard them: {command}"
         )
     if not queues:

@@ -8,7 +8,6 @@ from collections.abc import Callable
 from warren.clients.stack.outputs import parse_outputs
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.observe.status import link_repairs
-from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.link_repairs import OrphanCloser
 from warren.observe.status.status import fetch_status
 from warren.observe.status.status_model import StackStatus
@@ -31,9 +30,6 @@ LINK_VISIBLE_SECONDS = 6
 """Seconds after which orphaned connections of a restarted link are visible: management caches its numbers
 for 5 s."""
 
-COPY_START_SECONDS = 20
-"""Seconds, after all else is healthy, in which new standby copies get their first heartbeats."""
-
 
 def repair_and_wait(
     project: Project,
@@ -45,7 +41,7 @@ def repair_and_wait(
 ) -> tuple[list[str], StackStatus | None]:
     """Repairs live brokers and links, and waits until the stack is healthy or the time is over.
 
-    Does not wait for problems that waiting does not solve, such as a gap in a standby copy.
+    Does not wait for problems that waiting does not solve, such as a certificate that ends soon.
 
     Returns:
         What was repaired, and the last status; None without `wait`.
@@ -94,28 +90,15 @@ def wait_until_healthy(
         repair: is called with each status that still has something to wait for.
         links_visible_at: the `time.monotonic` at which restarted links show their new state.
     """
-    troubled, report = time.monotonic(), skip_repeats(progress)
+    report = skip_repeats(progress)
     for attempt, _ in enumerate(poll(SETTLE_SECONDS, every=1)):
-        status, now = query_status() if attempt else status, time.monotonic()
+        status = query_status() if attempt else status
         if status.transient_problems:
-            troubled, what = now, "; ".join(status.transient_problems)
-        elif now < links_visible_at:
+            what = "; ".join(status.transient_problems)
+        elif time.monotonic() < links_visible_at:
             what = "restarted links"
-        elif now < troubled + COPY_START_SECONDS and (starting := _list_starting_links(status)):
-            what = f"heartbeats through {', '.join(starting)}"
         else:
             break
         report(f"waiting for: {what}")
         repair(status)
     return status
-
-
-def _list_starting_links(status: StackStatus) -> list[str]:
-    """Returns the links whose copies may be too new to be judged. Those of lost regions get no heartbeats."""
-    copies = import_copies_status()
-    found = {
-        name
-        for region in status.regions.values()
-        for name in copies.list_starting_links(region.warden)
-    }
-    return [link.name for link in status.links if link.name in found and link.state != "unknown"]

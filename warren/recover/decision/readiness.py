@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.recover.detection import agent_reports, roles
-from warren.recover.detection.replicas import Replica
+from warren.recover.detection.replicas import Replica, is_replicated, read_replica
 from warren.recover.detection.unprotected import (
     UnprotectedQueue,
     find_inventory,
     list_obstacles,
 )
-
-MARGIN_SECONDS = 1.5
-"""A replay starts this long before each watermark by default (`warren replay --margin`)."""
 
 UNFENCED = "fencing is inactive: dr.fence is off, or its agent has just started"
 
@@ -35,7 +33,7 @@ class Readiness:
         silent_seconds: The time since the primary's last heartbeat; 0 while they arrive.
         unprotected: The primary's queues that a failover would not carry wholly; None if unknown.
         copies_ready: Whether nothing but such queues is in the way.
-        replica: The replica that a failover would restore; None with another delivery method.
+        replica: The replica that a failover would restore.
         synchronous: Whether it is proven that synchronous queues would lose nothing; None without them.
     """
 
@@ -47,25 +45,29 @@ class Readiness:
     silent_seconds: float = 0.0
     unprotected: Sequence[UnprotectedQueue] | None = None
     copies_ready: bool = False
-    replica: Replica | None = None
+    replica: Replica = field(default_factory=Replica)
     synchronous: bool | None = None
 
 
-def assess_replica(
-    replica: Replica,
-    region: str,
-    primary: str,
-    states: agent_reports.States,
-    accepted: Collection[str],
-) -> Readiness:
+def assess_readiness(
+    region: str, primary: str, links: Sequence[LinkOutputs], states: agent_reports.States
+) -> Readiness | None:
+    """Assesses whether a standby can replace the primary; None if it keeps no replica of the primary."""
+    return (
+        assess_replica(region, primary, states) if is_replicated(links, primary, region) else None
+    )
+
+
+def assess_replica(region: str, primary: str, states: agent_reports.States) -> Readiness:
     """Assesses whether a standby can replace the primary by its replica."""
+    replica = read_replica(states.get(region), primary)
     reasons = list(replica.list_gaps(primary))
     if not replica.failure and roles.parse_role(states.get(region)) is None:
         reasons.append(UNFENCED)
     if "definitions" in replica.errors:
         reasons.append(f"a definition does not follow: {replica.errors['definitions']}")
     inventory = find_inventory(primary, region, states)
-    obstacles = list_obstacles(inventory, primary, accepted)
+    obstacles = list_obstacles(inventory, primary)
     return Readiness(
         ready=not reasons and not obstacles,
         reasons=[*reasons, *obstacles],

@@ -60,7 +60,7 @@ def describe_running(entries: Sequence[Entry]) -> list[str]:
         f"{entry.to} has not delivered all unacknowledged messages of {entry.lost} yet: "
         + (
             "its agents are delivering them"
-            if entry.given
+            if any(step.name in ("restore started", "replay ordered") for step in entry.steps)
             else f"its agents wait for {entry.lost} to close, and for its last messages"
         )
         for entry in entries

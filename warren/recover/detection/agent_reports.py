@@ -19,8 +19,6 @@ class AgentReport:
 
     Attributes:
         answered: whether an agent answered; if not, the rest is empty.
-        marks: acknowledgement watermarks of other regions' queues.
-        copies: the region's standby copies, and whether each is complete.
         peers: regions that send heartbeats, and whether these arrive.
         oldest: age of the oldest unacknowledged message of each quorum queue.
         late: by region, seconds since it sent the last heartbeat that arrived.
@@ -30,8 +28,6 @@ class AgentReport:
     """
 
     answered: bool = False
-    marks: Sequence[JsonMapping] = field(default_factory=list[JsonMapping])
-    copies: Sequence[JsonMapping] = field(default_factory=list[JsonMapping])
     peers: Mapping[str, bool] = field(default_factory=dict[str, bool])
     oldest: Sequence[JsonMapping] = field(default_factory=list[JsonMapping])
     late: Mapping[str, float] = field(default_factory=dict[str, float])
@@ -64,8 +60,6 @@ def parse_agent_report(state: Mapping[str, Any] | None) -> AgentReport:
     peers, clocks = state.get("peers"), state.get("clocks")
     return AgentReport(
         answered=True,
-        marks=list(_list_items(state, "marks")),
-        copies=list(_list_items(state, "copies")),
         peers=dict(cast("dict[str, bool]", peers)) if isinstance(peers, dict) else {},
         oldest=[
             {key: item.get(key) for key in ("vhost", "queue", "age_seconds")}

@@ -12,7 +12,6 @@ from typing import cast
 from warren.components.shared.json_types import JsonMapping
 from warren.project.listing import join_first
 from warren.project.printable import escape_controls
-from warren.project.suggestions import suggest_command
 from warren.recover.detection.agent_reports import States
 from warren.recover.detection.streams import LIMITS_PAGE, describe_trimmed
 from warren.recover.detection.unprotected import SHOWN, Inventory, find_inventory
@@ -32,20 +31,10 @@ def list_client_losses(
             f"bound in another order: {join_first(map(escape_controls, rings))}"
         )
     streams = max(_read_streams(report).get("count", 0) for report in reports.values())
-    outdated = [
-        name
-        for name, report in reports.items()
-        if report.get("replicas") and "streams" not in report
-    ]
     if streams and is_active_active:
         losses.append(
             f"the readers' place in {streams} streams, since each region of an active-active stack has its "
             f"own offsets ({READERS_PAGE})"
-        )
-    elif streams and outdated:
-        losses.append(
-            f"stored offsets, filter values and producers' sequences of {streams} streams, since "
-            f"{outdated[0]} runs an earlier release. Run {suggest_command('warren up')} to its end first"
         )
     else:
         for name, report in reports.items():

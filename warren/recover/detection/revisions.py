@@ -1,7 +1,6 @@
 """Whether a region lacks changes of the stack that another region has. Pure functions.
 
-The agents report the record of `warren_topology_revision.erl` under `revision`. Those of releases up to 0.6.0
-report none.
+The agents report the record of `warren_topology_revision.erl` under `revision`.
 """
 
 from __future__ import annotations

@@ -53,17 +53,13 @@ def parse_role(state: Mapping[str, Any] | None) -> Role | None:
         primary = found["primary"] if taken is None else ""
         if not isinstance(epoch, int) or not isinstance(primary, str):
             return None
-        if "declared_epoch" in found:
-            declared = found["declared_epoch"]
-            why, told_earlier = str(found["why"]), declared is not None and declared < epoch
-        else:
-            why, told_earlier = _split_legacy_reason(str(found["why"]))
+        declared = found.get("declared_epoch")
         return Role(
             epoch=epoch,
             primary=primary,
             open=found["open"] is True,
             reachable=found["reachable"] is True,
-            why=why,
+            why=str(found["why"]),
             connections=int(found["connections"]),
             heard={peer: item["heard"] is True for peer, item in found["peers"].items()},
             boot=str(found.get("boot", "")),
@@ -73,16 +69,10 @@ def parse_role(state: Mapping[str, Any] | None) -> Role | None:
                 peer: item["heard"] is True and item.get("open") is True
                 for peer, item in found["peers"].items()
             },
-            told_earlier=told_earlier,
+            told_earlier=declared is not None and declared < epoch,
         )
     except KeyError, TypeError, ValueError, AttributeError:
         return None  # of another version
-
-
-def _split_legacy_reason(text: str) -> tuple[str, bool]:
-    """Returns the reason of an agent before 0.6.0, and whether its note says that the last `up` is behind."""
-    why, _, note = text.partition("; the stack file ")
-    return why, note.startswith("is behind")
 
 
 def roles_to_json(roles: Mapping[str, Role | None]) -> dict[str, Any]:

@@ -6,8 +6,8 @@ words for their reasons, and the remedies.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any, cast
 
 from warren.components.shared.json_types import JsonMapping
@@ -15,18 +15,15 @@ from warren.project.printable import escape_controls
 from warren.project.suggestions import name_project
 from warren.recover.detection.agent_reports import States
 
-LEFT_OUT, STREAM = "left_out", "stream"
+LEFT_OUT = "left_out"
 
-CAUSES = {
-    "undeclared": "the stack file does not declare the queue",
-    "classic": "a classic queue",
-    STREAM: "a stream",
-    "unrouted": "no copied exchange routes to the queue",
-    "expires": "the queue expires in the standby",
-    "bypassed": "they passed no copied exchange",
-    LEFT_OUT: "left out by the stack file",
-}
+CAUSES = {"classic": "a classic queue", LEFT_OUT: "left out by the stack file"}
 
+PROTECTION_REMEDY = (
+    "Drain and delete the classic queues: applications then declare them again as quorum queues, unless "
+    "their vhost has convert_classic_queues: false (docs/converted-queues.md)"
+)
+"""The remedy for messages that a failover would not carry."""
 
 SHOWN = 5
 """Queues that are named in one sentence."""
@@ -74,14 +71,12 @@ class Inventory:
         at: when it was counted, in milliseconds since 1970 by that region's clock.
         age_seconds: of the count; for a standby's copy of it, at that region's last heartbeat.
         queues: those that are not carried wholly, also empty ones.
-        carried: queues whose messages were all examined and are all carried. Only the region itself says so.
         retained: MQTT's retained messages, which are in no queue and block nothing.
     """
 
     at: int
     age_seconds: float
     queues: Sequence[UnprotectedQueue]
-    carried: Collection[str] = field(default=(), repr=False)
     retained: int = 0
 
     @property
@@ -142,27 +137,21 @@ def _parse_inventory(summary: JsonMapping | None, now: int | None) -> Inventory 
             UnprotectedQueue(name, row["reason"], row["messages"], row["unexamined"])
             for name, row in rows
         ],
-        {"/".join(queue) for queue in summary.get("carried", ())},
         summary.get("retained", 0),
     )
 
 
-def list_obstacles(
-    inventory: Inventory | None, source: str, accepted: Collection[str] = (LEFT_OUT,)
-) -> list[str]:
-    """Returns why a standby can't be said to have all messages of a region.
+def list_obstacles(inventory: Inventory | None, source: str) -> list[str]:
+    """Returns why a standby can't be said to have all messages of `source`, by that region's inventory.
 
-    Args:
-        inventory: the inventory of that region, for the standby.
-        source: the region whose messages were counted.
-        accepted: reasons that are no obstacle.
+    What the stack leaves out on purpose is no obstacle.
     """
     if inventory is None:
         return [
             f"which messages of {source} are unprotected is unknown: its agents have not reported a count "
-            "(they have just started, or are of an earlier release)"
+            "(they may have just started)"
         ]
-    found = [item for item in inventory.nonempty_queues if item.reason not in accepted]
+    found = [item for item in inventory.nonempty_queues if item.reason != LEFT_OUT]
     reasons = [f"unprotected: {item.describe()}" for item in found[:SHOWN]]
     if len(found) > SHOWN:
         reasons.append(f"unprotected: {describe_total(found[SHOWN:])}")
@@ -201,17 +190,3 @@ def list_notes(inventory: Inventory, source: str, standby: str) -> Iterator[str]
         yield (
             f"{standby} does not protect these queues of {source}, which are empty now: {_join_names(empty)}"
         )
-
-
-def suggest_protection(*, is_replicated: bool) -> str:
-    """Returns the remedy for messages that a failover would not carry."""
-    remedy = (
-        "Drain and delete the classic queues: applications then declare them again as quorum queues, unless "
-        "their vhost has convert_classic_queues: false (docs/converted-queues.md)"
-    )
-    if is_replicated:
-        return remedy
-    return (
-        "dr.replicate: queues protects every quorum queue and stream, whoever declared it and however its "
-        f"messages came. {remedy}"
-    )

@@ -27,7 +27,7 @@ class Voter:
         lag_seconds: by standby, how far its replica is behind the primary's last renewal of the lease. One
             that has never been complete is missing.
         suspicion: what this voter holds against the primary: none, lost, stalled, or alarm for a stall with
-            an alarm. None from an agent before 0.6.0, whose hold-down also applies to a lost primary.
+            an alarm.
         stalled_seconds: for how long the primary has said that it confirms nothing.
     """
 
@@ -40,7 +40,7 @@ class Voter:
     max_lag_seconds: float
     held_down_seconds: float
     lag_seconds: Mapping[str, float]
-    suspicion: str | None = None
+    suspicion: str = "none"
     stalled_seconds: float = 0
 
 
@@ -61,8 +61,8 @@ def parse_voter(state: Mapping[str, Any] | None) -> Voter | None:
         max_lag_seconds=settings["max_lag_ms"] / 1000,
         held_down_seconds=max(0, held_ms) / 1000,
         lag_seconds=told["lag_seconds"],
-        suspicion=told.get("suspicion"),
-        stalled_seconds=told.get("stalled_seconds", 0),
+        suspicion=told["suspicion"],
+        stalled_seconds=told["stalled_seconds"],
     )
 
 
@@ -137,7 +137,5 @@ def summarize_voters(voters: Mapping[str, Voter]) -> str:
         return f"PAUSED by {latest.paused_by}. To resume it: {suggest_command('warren resume')}"
     state = "on" if all(voter.armed for voter in voters.values()) else "not in force yet"
     if held := max(voter.held_down_seconds for voter in voters.values()):
-        is_for_stalls = all(voter.suspicion is not None for voter in voters.values())
-        held_down = f"held down for another {held:.0f} s"
-        state = f"{state}, for stalls {held_down}" if is_for_stalls else held_down
+        state = f"{state}, for stalls held down for another {held:.0f} s"
     return f"{state}; lease {latest.lease_seconds:g} s; voters {', '.join(sorted(latest.hears))}"

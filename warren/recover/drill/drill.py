@@ -25,15 +25,14 @@ from warren.recover.drill.measurements import DrillFigures, ProbeLog, TimelineSt
 from warren.recover.drill.probe import Probe, ProbeRoute
 from warren.recover.journal.journal import create_entry, format_utc_now, open_journals
 from warren.recover.journal.run import acquire_promotion
-from warren.recover.promotion.delivery_method import list_delivery_methods
 from warren.recover.promotion.preflight import SwitchoverPreflight
+from warren.recover.promotion.standby import refuse_standby_copies, refuse_unprotected_region
 from warren.recover.promotion.switchover import Switchover
 from warren.recover.promotion.switchover_steps import SwitchoverProcedure
 
 DRILLED_PARAMETER = "warren_drilled"
 """The global parameter with the time of the last successful drill
 (`warren_agent_broker_store.erl`)."""
-MARGIN_MS = 100
 START_SECONDS = 20.0
 """Time limit for the probe's first message."""
 SETTLE_SECONDS = 120.0
@@ -162,33 +161,29 @@ class Drill:
             raise WarrenError(
                 f"{self._options.to} is primary already.", "Name a standby: --to REGION.", 2
             )
+        if not self._options.stay or self._options.lose:
+            self._refuse_impossible_return(preflight.source)
         self._check_probe_queue(preflight.source)
         return preflight
 
     def plan(self, preflight: SwitchoverPreflight) -> SwitchoverProcedure:
         """Returns the steps of the first switchover."""
-        return self._switchover.plan(preflight, MARGIN_MS)
+        return self._switchover.plan(preflight)
 
     def list_cautions(self) -> list[str]:
         """Says what applications notice beyond the change of the primary."""
         return []
 
+    def _refuse_impossible_return(self, source: str) -> None:
+        """Refuses a primary that could not take its role back."""
+        links, to = self._outputs.links, self._options.to
+        refuse_unprotected_region(links, to, source)
+        state = LiveRegion(self._outputs, source, self._directory).require_agent_state()
+        refuse_standby_copies(links, to, source, state)
+
     def _check_probe_queue(self, source: str) -> None:
-        """Refuses a queue that an application uses, or an exchange that is not protected."""
+        """Refuses a queue that is missing, or that an application uses."""
         place, to = self._options.place, self._options.to
-        links, route = self._outputs.links, (place.vhost, place.exchange, place.queue)
-        for one, other in ((source, to), (to, source)):
-            if not any(
-                method.is_route_protected(links, one, other, route)
-                for method in list_delivery_methods()
-            ):
-                raise WarrenError(
-                    f"Exchange {place.exchange} in vhost {place.vhost} of {one} does not reach {other} for "
-                    f"queue {place.queue}, so the probe could not detect lost messages.",
-                    "Declare an exchange and a queue for the drill only (docs/drills.md), or "
-                    "choose others with --vhost, --exchange and --queue.",
-                    2,
-                )
         for name in (source, to):
             with LiveRegion(self._outputs, name, self._directory).management() as management:
                 queue: JsonMapping | None = management.get(
@@ -328,7 +323,7 @@ class Drill:
 
         start = time.monotonic() - began
         try:
-            switchover.plan(preflight, MARGIN_MS).run(record_step, lambda _progress: None)
+            switchover.plan(preflight).run(record_step)
         finally:
             if any(step.change == to for step in outcome.finished_steps):
                 outcome.switchovers.append((to, start, time.monotonic() - began))

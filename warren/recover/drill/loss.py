@@ -61,8 +61,7 @@ def require_armed_voter(outputs: StackOutputs[str], name: str, directory: Path) 
             f"Write {name_setting('dr.automatic')} (docs/automatic-failover.md), or leave out --lose.",
             2,
         )
-    is_loss_held_down = voter.suspicion is None and voter.held_down_seconds > 0
-    if not voter.armed or voter.paused_by is not None or is_loss_held_down:
+    if not voter.armed or voter.paused_by is not None:
         raise WarrenError(
             f"The automatic failover is {summarize_voters({name: voter})}.",
             "Run the drill when it is on. Nothing was changed.",

@@ -25,7 +25,7 @@ _TITLES = {
     "returned set aside": "quarantined",
     "set aside": "quarantined",
 }
-"""Steps that are shown under another name than journals have."""
+"""Steps of stored replays that are shown under another name than journals have."""
 
 VERSION = 1
 TIME_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
@@ -45,7 +45,7 @@ def step_title(step: str) -> str:
 class StepRecord:
     """A finished step, as a journal stores it.
 
-    Earlier releases skip an entry whose steps have other fields.
+    A reader skips an entry whose steps have other fields, so add none.
 
     Attributes:
         seconds: The time from the start of the command to the end of the step.
@@ -61,8 +61,11 @@ class StepRecord:
 class Entry:
     """A promotion.
 
+    Stored entries of promotions that replayed standby copies have `clock`, `given`, `tail`, `replayed` and
+    `recovered`. A journal is written whole, so these are read and written back.
+
     Attributes:
-        identity: A unique ID, which its replay shares.
+        identity: A unique ID, which the agents' record shares.
         kind: The command. Agents write `failover`, or `up` for a planned change.
         to: The region that becomes primary.
         lost: The old primary, also of a planned change.
@@ -79,7 +82,7 @@ class Entry:
             They were delivered in `to`; those of `to` itself in `lost`.
         tail: Whether a failover's lost region had its unreplicated messages delivered after it was back.
         agent: The region whose agents journaled it; "" if a command did.
-        lacking: Why the agents' replay may have missed messages.
+        lacking: Why the agents may have missed messages.
         replayed: The number of messages that were delivered in `to` from its copies.
         recovered: The number of unreplicated messages that a failback delivered before it raised the epoch.
         votes: The regions that elected `to`; empty if a person promoted it.
@@ -225,14 +228,14 @@ def _parse_entry(item: object) -> Entry | None:
         values["lacking"] = tuple(stored.get("lacking") or ())
         values["votes"] = tuple(stored.get("votes") or ())
         if "replayed" not in values:
-            values |= _read_legacy_counts(values["steps"])
+            values |= _read_counts_from_steps(values["steps"])
         return Entry(**values)
     except TypeError:
         return None  # of another version
 
 
-def _read_legacy_counts(steps: Sequence[StepRecord]) -> dict[str, int]:
-    """Reads the counts of an entry that an earlier release wrote: it has them only in the steps' output."""
+def _read_counts_from_steps(steps: Sequence[StepRecord]) -> dict[str, int]:
+    """Reads the counts of a stored entry that has them only in its steps' output."""
     counts = {"replayed": 0, "recovered": 0}
     for step in steps:
         if match := re.match(r"(\d+) messages replayed", step.said):

@@ -7,15 +7,12 @@ roles themselves, and a journal of their own, which is read with it.
 
 from __future__ import annotations
 
-import contextlib
 import getpass
 import os
 import socket
 import time
 import uuid
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
-from functools import partial
 from typing import Any
 
 from warren.clients.kubernetes import ApiError, Cluster
@@ -27,7 +24,6 @@ from warren.recover.journal.entry import (
     TIME_FORMAT,
     Entry,
     PromotionKind,
-    insert_ended_entry,
     merge_journals,
     parse_entries,
     serialize_newest_entries,
@@ -202,26 +198,3 @@ def has_unfinished_entry(journals: Sequence[Journal], promotion: Entry) -> bool:
         for _, entries in read_journals(journals, promotion.to)[0]
         for entry in entries[-1:]
     )
-
-
-def record_tail_delivered(journals: Sequence[Journal], source: str) -> None:
-    """Journals that a lost region's unreplicated messages were delivered after it was back. If a journal
-    cannot be written, `warren status` goes on asking for it."""
-    for journal in journals:
-        with contextlib.suppress(SilentJournalError):
-            recorded = [one for one in journal.read_entries() if one.agent and one.ended]
-            journal.update_entries(partial(_set_tail_delivered, source=source, recorded=recorded))
-
-
-def _set_tail_delivered(
-    entries: Sequence[Entry], source: str, recorded: Sequence[Entry]
-) -> list[Entry]:
-    """Only agents write their own journal, so their entry is copied."""
-
-    def is_failover(entry: Entry) -> bool:
-        return (entry.kind, entry.lost) == ("failover", source)
-
-    for one in filter(is_failover, recorded):
-        if all(one.identity != other.identity for other in entries):
-            entries = insert_ended_entry(entries, one)
-    return [replace(entry, tail=True) if is_failover(entry) else entry for entry in entries]

@@ -16,14 +16,14 @@ from warren.recover.journal.entry import TIME_FORMAT, Entry, StepRecord
 
 REQUEST_PARAMETER = "warren_promotion_request"
 """The global parameter with the request."""
+REPLAY_MARGIN_MS = 2000
+"""Agents of warren 0.11.0 ignore a request without `margin_ms`. It has no effect on a replica."""
 
 _Record = Mapping[str, Any]
 
 
-def format_request(
-    entry: Entry, margin_ms: int, *, order: bool = False, lost: Sequence[str] = ()
-) -> str:
-    """Returns the text that tells the agents a promotion's identity, kind and margin.
+def format_request(entry: Entry, *, order: bool = False, lost: Sequence[str] = ()) -> str:
+    """Returns the text that tells the agents a promotion's identity and kind.
 
     With `order`, the region restores its replicas before it opens. `lost` has the regions that a failover
     declares lost; the old primary is one in any case.
@@ -32,18 +32,23 @@ def format_request(
     request = {"id": entry.identity, "epoch": entry.epoch, "from": entry.lost, "kind": kind}
     optional = {"order": order, "lost": sorted({*lost} - {entry.lost})}
     given = {key: value for key, value in optional.items() if value}
-    return json.dumps({"v": 1, **request, "margin_ms": margin_ms, **given})
+    return json.dumps({"v": 1, **request, "margin_ms": REPLAY_MARGIN_MS, **given})
 
 
 def read_records(region: str, state: Mapping[str, Any] | None) -> list[Entry]:
-    """Returns the promotions in an agent's report, oldest first; an agent of an earlier release has none."""
+    """Returns the promotions in an agent's report, oldest first."""
     records: list[_Record] = (state or {}).get("promotions") or []
     return [_convert_record(region, record) for record in records]
 
 
+def _is_replay(record: _Record) -> bool:
+    """Whether it is a stored promotion that replayed standby copies, from their watermarks."""
+    return record.get("method") != "replica" and bool(record.get("marks"))
+
+
 def _convert_record(region: str, record: _Record) -> Entry:
     running = record["state"] in ("waiting", "replaying")
-    has_replayed = record["state"] == "done" and record.get("method") != "replica"
+    has_replayed = record["state"] == "done" and _is_replay(record)
     return Entry(
         identity=record["id"],
         kind="failover" if record["kind"] == "failover" or "votes" in record else "up",
@@ -82,10 +87,14 @@ def _list_steps(record: _Record) -> Iterator[StepRecord]:
         "epoch", 0.0, f"{record['to']} replaces {record['from']} at epoch {record['epoch']}"
     )
     if record.get("method") == "replica":
+        if record["state"] == "replaying":
+            started = count_seconds("ordered") if "ordered" in record else 0.0
+            yield StepRecord("restore started", started, f"from the replica of {record['from']}")
         if record["state"] == "done":
             yield StepRecord(
                 "restored", count_seconds("ended"), f"{record['delivered']} messages restored"
             )
+    if not _is_replay(record):
         return
     if "ordered" in record:
         yield StepRecord(
@@ -104,7 +113,9 @@ def _describe_outcome(record: _Record) -> str:
     if record["state"] == "cancelled":
         return f"cancelled by a later epoch, before {to} had delivered the messages of {source}"
     missing = list(record["lacking"])
-    origin = "replica" if record.get("method") == "replica" else "copies"
+    if record.get("method") != "replica" and not _is_replay(record):
+        return f"{to} replaced {source}: {'; '.join(missing) or 'it restored no messages'}."
+    origin = "copies" if _is_replay(record) else "replica"
     if record["kind"] == "failover":
         missing.insert(0, f"until {source} is back, what its {origin} had not received")
     done = f"{to} replaced {source}, and delivered {record['delivered']} messages from its {origin}"

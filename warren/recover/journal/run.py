@@ -7,7 +7,7 @@ import os
 import socket
 import threading
 import time
-from collections.abc import Callable, Generator, Mapping, Sequence
+from collections.abc import Callable, Generator, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -74,27 +74,18 @@ class PromotionRun:
         self._update_entry(steps=(*self.entry.steps, step))
         self._progress(f"{self.count}. {step_title(name)}: {output}")
 
-    def record_replayed(self, count: int) -> None:
-        """Notes how many messages the replay delivered. A resumed replay counts the earlier run's too."""
-        self._update_entry(replayed=count)
-
-    def record_recovered(self, count: int) -> None:
-        """Adds messages that a failback recovered. Each run counts only its own."""
-        self._update_entry(recovered=self.entry.recovered + count)
-
     def retry[Answer](self, step: Callable[[], Answer]) -> Answer:
         """Runs an action, and repeats it while the region does not answer."""
         return retry_while_silent(step, self._progress)
 
     def announce_to_agents(
-        self, region: LiveRegion, margin_ms: int, *, order: bool = False, lost: Sequence[str] = ()
+        self, region: LiveRegion, *, order: bool = False, lost: Sequence[str] = ()
     ) -> None:
         """Announces the promotion to the promoted region's agents, before the epoch is raised.
 
-        They order the replay under this run's identity, also if the command stops. The command's own order,
-        which agents of earlier releases need, then changes nothing.
+        They journal their work under this run's identity, and go on if the command stops.
         """
-        text = format_request(self.entry, margin_ms, order=order, lost=lost)
+        text = format_request(self.entry, order=order, lost=lost)
 
         def write() -> None:
             with region.management() as management:
@@ -102,30 +93,6 @@ class PromotionRun:
                     set_parameter(management, REQUEST_PARAMETER, text)
 
         self.retry(write)
-
-    def record_watermarks(self, source: str, watermarks: Mapping[str, int]) -> None:
-        """Journals the watermarks from which a region's messages are replayed.
-
-        It writes at once: if the region that receives them is lost too, the next failover needs them,
-        since its copies lack these messages.
-        """
-        self._update_entry(given={**self.entry.given, source: watermarks})
-        self._write_all_journals()
-
-    def record_replay_end(self, region: LiveRegion) -> int:
-        """Journals the end of a replay, by the clock of the region that received the messages.
-
-        It writes at once, so that the next promotion does not miss those that are unacknowledged.
-
-        Returns:
-            The time in milliseconds since 1970; 0 if the region's agents do not answer.
-        """
-        reported = (region.fetch_agent_state() or {}).get("now")
-        clock = reported if isinstance(reported, int) else 0
-        if clock:
-            self._update_entry(clock=clock)
-            self._write_all_journals()
-        return clock
 
     def refuse_if_taken_over(self) -> None:
         """Checks that no other run has taken over the promotion.
@@ -256,7 +223,7 @@ def _refuse_concurrent_start(
 def _watch_whether_run_is_dead(entry: Entry, journal: Journal, progress: Progress) -> bool:
     """Whether the run of an entry has ended: by its process on this machine, by its heartbeats elsewhere."""
     if entry.agent:
-        return True  # the agents go on beside a command, and order no replay twice
+        return True  # the agents go on beside a command, and restore nothing twice
     if entry.by.rpartition("@")[2] == socket.gethostname() and not _is_process_running(
         entry.process
     ):

@@ -14,7 +14,6 @@ from warren.project.suggestions import suggest_command
 from warren.recover.journal.entry import Entry, insert_ended_entry
 from warren.recover.journal.history import open_region_journal, read_history
 from warren.recover.journal.journal import create_entry, format_utc_now
-from warren.recover.promotion.delivery_method import DeliveryMethod, select_delivery_method
 
 JOURNALED_SECONDS = 20.0
 """Time limit for agents to journal a promotion that `up` has declared."""
@@ -30,22 +29,18 @@ def ensure_promotion_journaled(
 ) -> str:
     """Returns a summary of the primary's change by this `up`; "" if a command had made it before.
 
-    Agents journal it and deliver the messages. Without fencing, or with agents of an earlier release, this
-    journals it, and nobody delivers them.
+    Agents journal it and deliver the messages. Without fencing this journals it, and nobody delivers them.
     """
     to = outputs.primary
     outcome = f"{to} replaced {old_primary} as primary, as the stack file declares"
-    method = select_delivery_method(outputs.links, old_primary, to, None)
     summary = f"{outcome}. Unacknowledged messages of {old_primary} were not delivered in {to}"
-    if command := method.suggest_delivery(old_primary, to):
-        summary += f"; to deliver them: {command}"
     try:
         recorded = _wait_for_entry(outputs, directory, JOURNALED_SECONDS if fenced else 0)
     except WarrenError as error:
         progress(f"NOTE: no journal has the promotion of {to}: {error}")
         return summary
     if recorded is not None:
-        return _summarize_entry(recorded, method) if recorded.agent else ""
+        return _summarize_entry(recorded) if recorded.agent else ""
     promotion = replace(
         create_entry(to, old_primary, outputs.epoch, "up"), ended=format_utc_now(), outcome=outcome
     )
@@ -69,17 +64,10 @@ def _wait_for_entry(outputs: StackOutputs[str], directory: Path, seconds: float)
     return None
 
 
-def _summarize_entry(recorded: Entry, method: DeliveryMethod) -> str:
+def _summarize_entry(recorded: Entry) -> str:
     if not recorded.ended or recorded.is_second_hand:
         return (
             f"{recorded.to} replaces {recorded.lost}, and delivers its unacknowledged messages. To "
             f"follow it: {suggest_command('warren history')}"
         )
-    command = method.suggest_cleanup(recorded.lost)
-    is_restored = any(step.name == "restored" for step in recorded.steps)
-    if recorded.kind == "failover" or is_restored or command is None:
-        return recorded.outcome
-    return (
-        f"{recorded.outcome} The queues of {recorded.lost} still hold them; before it is primary again: "
-        f"{command}"
-    )
+    return recorded.outcome

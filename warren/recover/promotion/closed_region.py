@@ -7,7 +7,7 @@ import time
 from warren.clients.stack.queues import SETTLED_SECONDS
 from warren.clients.stack.region import LiveRegion
 from warren.project.polling import poll
-from warren.recover.detection.unprotected import STREAM, Inventory, read_own_inventory
+from warren.recover.detection.unprotected import Inventory, read_own_inventory
 from warren.recover.promotion import actions
 
 COUNT_SECONDS = 60.0
@@ -25,8 +25,6 @@ def wait_for_inventory(region: LiveRegion, standby: str, closed_at: float) -> In
     latest = None
     for _ in poll(COUNT_SECONDS, every=actions.POLL_SECONDS):
         asked_at, state = time.monotonic(), region.fetch_agent_state()
-        if state is not None and "inventory" not in state:  # an agent of an earlier release
-            return None
         inventory = read_own_inventory(state, standby)
         if (
             inventory
@@ -43,5 +41,5 @@ def describe_undelivered(inventory: Inventory | None, region: str) -> list[str]:
     return [
         f"Never delivered, and kept for the consumers in {region}: {queue.describe()}"
         for queue in (inventory.nonempty_queues if inventory else ())
-        if queue.messages and queue.reason != STREAM
+        if queue.messages
     ]

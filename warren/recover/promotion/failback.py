@@ -7,17 +7,14 @@ from collections.abc import Mapping
 from warren.errors import WarrenError
 from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection import roles
+from warren.recover.detection.replicas import read_replica
 from warren.recover.detection.revisions import list_outdated_reasons
 from warren.recover.detection.roles import Role
 from warren.recover.detection.unprotected import read_own_inventory
 from warren.recover.journal.entry import PromotionKind
 from warren.recover.promotion.closed_region import describe_undelivered
-from warren.recover.promotion.delivery_method import (
-    find_delivery_method,
-    refuse_unprotected_region,
-    select_delivery_method,
-)
 from warren.recover.promotion.preflight import SwitchoverPreflight
+from warren.recover.promotion.standby import refuse_standby_copies, refuse_unprotected_region
 from warren.recover.promotion.switchover import Switchover
 
 
@@ -52,25 +49,24 @@ class Failback(Switchover):
                 f"It closes by itself when it receives heartbeats from {preflight.source}. Check "
                 f"{suggest_command('warren status')}.",
             )
-        return find_delivery_method(preflight.method).check_failback(scope, preflight)
+        return preflight
 
     def _check_active_active(
         self, region_roles: Mapping[str, Role | None], taken: Mapping[str, str], epoch: int
     ) -> SwitchoverPreflight:
         by = taken.get(self._to)
-        links, source = self._outputs.links, by or self._find_old_primary(epoch)
-        state = self._regions[source].fetch_agent_state() if source in self._regions else None
-        method = select_delivery_method(links, self._to, source, state)
         if by is None:
-            return SwitchoverPreflight(
-                method.name, source, region_roles, epoch, True, [], taken=taken
-            )
+            source = self._find_old_primary(epoch)
+            return SwitchoverPreflight(source, region_roles, epoch, True, [], taken=taken)
         if by not in self._regions:
             raise WarrenError(
                 f"{by} has taken over the traffic of {self._to}, and does not answer.",
                 f"Run the command again when it does. If {by} is lost: "
                 f"{suggest_command(f'warren failover --to {self._to} --lost {by}')}.",
             )
+        state = self._regions[by].require_agent_state()
+        refuse_unprotected_region(self._outputs.links, self._to, by)
+        refuse_standby_copies(self._outputs.links, self._to, by, state)
         rest = {lost: other for lost, other in taken.items() if lost != self._to}
         states = {by: state, self._to: self._regions[self._to].fetch_agent_state()}
         reasons = [
@@ -78,9 +74,8 @@ class Failback(Switchover):
             *(error.message for error in self._silent.values()),
         ]
         notes = describe_undelivered(read_own_inventory(states[self._to], by), self._to)
-        refuse_unprotected_region(links, self._to, by)
-        replica = method.find_replica(links, self._to, by, state)
+        replica = read_replica(state, self._to)
         epoch = roles.next_epoch(region_roles, self._outputs.epoch)
         return SwitchoverPreflight(
-            method.name, by, region_roles, epoch, False, reasons, notes, taken=rest, replica=replica
+            by, region_roles, epoch, False, reasons, notes, taken=rest, replica=replica
         )

@@ -13,6 +13,7 @@ from warren.project.polling import poll
 from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection import roles
 from warren.recover.detection.clients import list_client_losses
+from warren.recover.detection.replicas import read_replica
 from warren.recover.detection.streams import list_stream_gaps
 from warren.recover.detection.synchronous import assess_synchronous_standby
 from warren.recover.detection.unprotected import read_received_inventory
@@ -22,21 +23,20 @@ from warren.recover.journal.journal import (
     has_unfinished_entry,
 )
 from warren.recover.promotion import actions
-from warren.recover.promotion.delivery_method import (
-    find_delivery_method,
-    list_delivery_methods,
-    refuse_unprotected_region,
-    select_delivery_method,
-)
 from warren.recover.promotion.failover_steps import FailoverProcedure
 from warren.recover.promotion.preflight import FailoverPreflight, PromotionScope
 from warren.recover.promotion.reopening import Reopening, plan_reopening
+from warren.recover.promotion.standby import (
+    needs_replay,
+    refuse_standby_copies,
+    refuse_unprotected_region,
+)
 
 HEARTBEAT_SILENCE_SECONDS = 2.5
 """Time without heartbeats, which are sent each second, after which a region counts as silent."""
 ALIVE_MS = 2000
 """A region is alive if the time of its last heartbeat advances by more than this. One that was just lost may
-still have a heartbeat in flight, and a lag below a second is reported as none."""
+still have a heartbeat in flight."""
 
 
 class Failover:
@@ -73,9 +73,7 @@ class Failover:
             raise silent[to]
         self._silent = [f"{name}: {error.message}" for name, error in silent.items()]
         self._region = self._regions[to]
-        self._scope = PromotionScope(
-            "failover", outputs, directory, to, lost, self._regions, lost=gone
-        )
+        self._scope = PromotionScope("failover", outputs, to, lost, self._regions, lost=gone)
 
     def run_preflight(self, declared_choice: str | None = None) -> FailoverPreflight:
         """Checks the regions, and what a failover would do.
@@ -87,19 +85,12 @@ class Failover:
         """
         region = self._region
         state = region.require_agent_state()
-        method = select_delivery_method(self._outputs.links, self._lost, self._to, state)
         own_role = roles.parse_role(state)
         if own_role is None:
-            remedy = "If dr.fence is on, its agent has just started: try again in a few seconds."
-            if command := method.suggest_delivery(self._lost, self._to):
-                remedy += (
-                    f" Otherwise deliver the messages with {command}, and point the applications "
-                    f"at {self._to}."
-                )
             raise WarrenError(
                 f"Fencing is inactive in {self._to}, so applications could still connect to "
                 f"{self._lost} when it comes back.",
-                remedy,
+                "If dr.fence is on, its agent has just started: try again in a few seconds.",
             )
         others = {name: region for name, region in self._regions.items() if name != self._to}
         region_roles = {self._to: own_role, **actions.fetch_roles(others)}
@@ -117,15 +108,21 @@ class Failover:
                 f"{name_setting('dr.lost')}.",
                 2,
             )
+        links = self._outputs.links
         if primary != self._to:
-            refuse_unprotected_region(self._outputs.links, self._lost, self._to)
+            refuse_unprotected_region(links, self._lost, self._to)
+        # To open a primary again delivers nothing.
+        if needs_replay(links, self._lost, self._to, state) and (
+            primary != self._to or self.has_unfinished_run()
+        ):
+            refuse_standby_copies(links, self._lost, self._to, state)
+        replica = read_replica(state, self._lost)
         inventory = read_received_inventory(state, self._lost)
         # An old count that names nothing says nothing.
         is_counted = inventory is not None and bool(
             inventory.nonempty_queues or not inventory.is_stale
         )
-        preflight = FailoverPreflight(
-            method=method.name,
+        return FailoverPreflight(
             role=own_role,
             epoch=epoch
             if primary == self._to
@@ -133,6 +130,8 @@ class Failover:
             done=primary == self._to,
             heard=own_role.heard.get(self._lost, False),
             silent=self._silent,
+            lacking=list(replica.list_gaps(self._lost)),
+            replica=replica,
             taken=None if taken is None else self._add_takeover(taken),
             unprotected=inventory.nonempty_queues if inventory and is_counted else None,
             counted_at=None if inventory is None else inventory.at,
@@ -146,8 +145,6 @@ class Failover:
                 self._lost, self._to, {self._to: state}, is_active_active=taken is not None
             ),
         )
-        is_open = taken is not None and self._to not in taken
-        return method.check_failover(self._scope, preflight, state, is_open=is_open)
 
     def _refuse_conflicting_takeover(self, taken: Mapping[str, str]) -> None:
         """Refuses a region that is closed itself, and traffic that another region has taken over."""
@@ -184,9 +181,7 @@ class Failover:
             role = roles.parse_role(state)
             if role is not None and not role.heard.get(self._lost, False):
                 return False
-            sign_of_life = max(
-                method.read_last_heartbeat(self._scope, state) for method in list_delivery_methods()
-            )
+            sign_of_life = (state.get("told") or {}).get(self._lost, 0)
             if sign_of_life > last:
                 quiet, first, last = time.monotonic(), first or sign_of_life, sign_of_life
             if last - first > ALIVE_MS:
@@ -206,16 +201,11 @@ class Failover:
             self._region, preflight.role, voter, self._scope.lost, preflight.epoch
         )
 
-    def plan(
-        self, preflight: FailoverPreflight, margin_ms: int, *, order: bool
-    ) -> FailoverProcedure:
+    def plan(self, preflight: FailoverPreflight, *, order: bool) -> FailoverProcedure:
         """Returns the steps of the failover.
 
         Args:
             preflight: The result of `run_preflight`.
-            margin_ms: The value of `--margin`.
             order: Deliver old messages before the region opens to new ones.
         """
-        return find_delivery_method(preflight.method).plan_failover(
-            self._scope, preflight, margin_ms, order=order
-        )
+        return FailoverProcedure(self._scope, preflight, order=order)

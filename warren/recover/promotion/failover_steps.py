@@ -1,4 +1,4 @@
-"""The steps that a failover has with every delivery method.
+"""The steps of a failover, and what its dry run says.
 
 The promoted region's brokers store the request and the new epoch, and its agents open the region and deliver
 the lost one's messages. So the work goes on if the command stops.
@@ -6,13 +6,12 @@ the lost one's messages. So the work goes on if the command stops.
 
 from __future__ import annotations
 
-from abc import ABC, abstractmethod
 from dataclasses import dataclass
 from typing import Any
 
 from warren.project.suggestions import suggest_command
 from warren.recover.detection.agent_reports import format_clock_time
-from warren.recover.detection.replicas import is_replicated
+from warren.recover.detection.replicas import Replica, is_replicated
 from warren.recover.detection.synchronous import describe_refusal, describe_synchronous_loss
 from warren.recover.journal.entry import Entry
 from warren.recover.journal.journal import create_entry
@@ -22,6 +21,7 @@ from warren.recover.promotion.procedure import Promotion, PromotionResult
 from warren.recover.promotion.summary import (
     describe_temporary_loss,
     describe_unprotected,
+    summarize_restore,
 )
 
 
@@ -30,11 +30,11 @@ class FailoverResult(PromotionResult):
     """The result of a failover."""
 
     def to_json(self) -> dict[str, Any]:
-        return {"open_seconds": round(self.seconds, 2), "earlier": {}, **super().to_json()}
+        return {"open_seconds": round(self.seconds, 2), **super().to_json()}
 
 
-class FailoverProcedure(Promotion[FailoverResult], ABC):
-    """The steps of a failover, and what its dry run says.
+class FailoverProcedure(Promotion[FailoverResult]):
+    """A failover, which restores the promoted region's replica of the lost one.
 
     Attributes:
         order: Whether old messages are delivered before the region opens to new ones.
@@ -46,24 +46,41 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
     def __init__(self, scope: PromotionScope, preflight: FailoverPreflight, *, order: bool) -> None:
         super().__init__(scope)
         self.preflight, self.order = preflight, order
-        self._add_steps()
+        self._add_epoch_step()
+        if order:
+            self._add_restore_step()
+        self._add_opening_steps(self._wait_until_open)
+        if not order:
+            self._add_restore_step()
 
-    @abstractmethod
-    def _add_steps(self) -> None:
-        """Lists the steps."""
-
-    @abstractmethod
     def describe_deliveries(self) -> list[str]:
         """Says which messages consumers get, and which of them again."""
-
-    @abstractmethod
-    def describe_order_delay(self) -> str:
-        """Says how long `--order` keeps the region closed."""
+        replica, lost = self.preflight.replica, self.source
+        span = "after its replica's last round"
+        if replica.repeat_seconds is not None:
+            span = f"in its last {replica.repeat_seconds:.1f} s"
+        count = "an unknown number of" if replica.failure else replica.messages
+        return [
+            "Restored:",
+            f"  {count} unacknowledged messages of {lost}, each into its queue",
+            "Delivered again:",
+            f"  those of them that consumers in {lost} held, or acknowledged {span}",
+        ]
 
     def list_losses(self) -> list[str]:
         """Says which messages are lost until the lost region is back."""
-        unprotected = _list_unprotected(self.to, self.source, self.preflight)
-        return [*self.preflight.lacking, *unprotected, *self.preflight.client_losses]
+        preflight = self.preflight
+        losses = [
+            _describe_replica_loss(self.source, preflight.replica),
+            *preflight.lacking,
+            *_list_unprotected(self.to, self.source, preflight),
+            *preflight.client_losses,
+        ]
+        if preflight.is_outdated:
+            losses.append(
+                f"new messages that only the stack's last changes would route: {self.to} lacks these changes"
+            )
+        return losses
 
     def list_synchronous_cautions(self) -> list[str]:
         """Names a standby that is a better choice, and says if publishes will be nacked."""
@@ -90,6 +107,9 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
 
     def _create_entry(self) -> Entry:
         return create_entry(self.to, self.source, self.preflight.epoch)
+
+    def _announce_start(self) -> None:
+        self._run.announce_to_agents(self._new_primary, order=self.order, lost=self.scope.lost)
 
     def _add_epoch_step(self) -> None:
         effect = (
@@ -118,16 +138,23 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
         self._progress(self._wait_until_open())
         self._progress(self._wait_until_serving())
 
-    def _describe_loss(self, addition: str = "") -> str:
+    def _await_result_and_end_entry(self) -> FailoverResult:
+        gaps = [*self._restore_gaps, *self.preflight.stream_gaps]
+        summary = summarize_restore(
+            self._describe_loss(), self._restored, gaps, self._describe_role()
+        )
+        return FailoverResult(**vars(self._close_journals(summary)))
+
+    def _describe_loss(self) -> str:
         preflight = self.preflight
         loss = describe_temporary_loss(
-            self.source, preflight.copied_until, preflight.behind_seconds
+            self.source, preflight.replica.complete_until, preflight.replica.behind_seconds
         )
         if preflight.synchronous is not None:
             is_proven = self._has_synchronous_proof and preflight.synchronous.trusted
             others = "of other queues, " if is_proven else ""
             loss = f"{describe_synchronous_loss(is_proven=is_proven)}; {others}{loss}"
-        return loss + addition + describe_unprotected(preflight.unprotected)
+        return loss + describe_unprotected(preflight.unprotected)
 
     def _describe_role(self) -> str:
         role = f"{self._describe_new_role()} since {self._serving_since}"
@@ -137,6 +164,23 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
         is_primary = self.preflight.taken is None
         role = "is primary" if is_primary else f"serves the traffic of {self.source} too"
         return f"{self.to} {role}"
+
+
+def _describe_replica_loss(lost: str, replica: Replica) -> str:
+    """Says which messages the replica lacks."""
+    if replica.complete_until is None:
+        return (
+            f"messages that {lost} confirmed before its replica received them; how many is unknown"
+        )
+    late = "how far its replica was behind is unknown"
+    if replica.behind_seconds is not None:
+        late = f"its replica is {replica.behind_seconds:.1f} s behind"
+        if replica.silent_seconds:
+            late = f"its replica was {replica.behind_seconds:.1f} s behind at its last heartbeat"
+    return (
+        f"messages that {lost} confirmed after {format_clock_time(replica.complete_until)}: {late}. "
+        "They are on its disks, and are restored when it is back"
+    )
 
 
 def _list_unprotected(to: str, lost: str, preflight: FailoverPreflight) -> list[str]:

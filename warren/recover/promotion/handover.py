@@ -1,4 +1,4 @@
-"""The steps of a promotion from replicas. The regions do the work by themselves; these steps wait for it."""
+"""Waits while the regions of a promotion restore messages and hand them over, which they do by themselves."""
 
 from __future__ import annotations
 

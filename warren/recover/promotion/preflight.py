@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
-from pathlib import Path
 from typing import Any
 
 from warren.clients.stack.region import LiveRegion
@@ -23,21 +22,17 @@ class PromotionScope:
 
     Attributes:
         kind: The command, as journals name it.
-        directory: The project's directory, against which relative kubeconfigs are resolved.
         to: The region that is promoted.
         source: The region that it replaces.
         regions: The regions that answer.
-        keeps_leftovers: Whether `--keep-leftovers` was given.
         lost: The regions that a failover declares lost.
     """
 
     kind: PromotionKind
     outputs: StackOutputs[str]
-    directory: Path
     to: str
     source: str
     regions: Mapping[str, LiveRegion]
-    keeps_leftovers: bool = False
     lost: Sequence[str] = ()
 
     def open_journals(self) -> list[Journal]:
@@ -58,40 +53,31 @@ class FailoverPreflight:
     """The state before a failover.
 
     Attributes:
-        method: The name of the `DeliveryMethod`.
         role: The present role of the region that is promoted.
         epoch: The new epoch.
         done: Whether the region is primary already.
         heard: Whether it still receives heartbeats from the lost region.
-        behind_seconds: Its lag, now or at the last heartbeat; None if unknown.
         lacking: Why it may lack more messages.
         silent: Other surviving regions that do not answer, with the reasons.
         taken: In an active-active stack, who serves each closed region's traffic afterwards.
-        copied_until: It has everything that the lost region confirmed until then, in milliseconds
-            since 1970; None if unknown.
-        silent_seconds: The time since the lost region's last heartbeat; 0 while they arrive.
         unprotected: The lost region's queues with unprotected messages; None if unknown.
         counted_at: When it counted them last, in milliseconds since 1970; None if unknown.
-        replica: The replica that is restored; None with another delivery method.
+        replica: The replica that is restored.
         synchronous: What it means for synchronous queues; None without them.
         client_losses: What the brokers keep for clients, and the promotion does not carry.
         stream_gaps: Why the promoted region's streams lack messages, as clauses of the summary.
     """
 
-    method: str
     role: Role
     epoch: int
     done: bool
     heard: bool
     silent: Sequence[str]
-    behind_seconds: float | None = None
-    lacking: Sequence[str] = ()
+    lacking: Sequence[str]
+    replica: Replica
     taken: Mapping[str, str] | None = None
-    copied_until: int | None = None
-    silent_seconds: float = 0.0
     unprotected: Sequence[UnprotectedQueue] | None = None
     counted_at: int | None = None
-    replica: Replica | None = None
     synchronous: SynchronousStandby | None = None
     client_losses: Sequence[str] = ()
     stream_gaps: Sequence[str] = ()
@@ -99,15 +85,16 @@ class FailoverPreflight:
     @property
     def is_outdated(self) -> bool:
         """Whether the region is yet to be promoted, and lacks changes of the stack that the lost one had."""
-        return not self.done and self.replica is not None and self.replica.outdated
+        return not self.done and self.replica.outdated
 
     def to_json(self) -> dict[str, Any]:
-        # The schema has the fields of every delivery method.
-        document = {"queues": [], "earlier": [], "holds": [], "clock_ahead_seconds": 0.0} | asdict(
-            self
-        )
-        left_out = ("method", "role", "done", "taken", "stream_gaps")
-        return {key: document[key] for key in document if key not in left_out}
+        left_out = ("role", "done", "taken", "stream_gaps")
+        return {
+            **{key: value for key, value in asdict(self).items() if key not in left_out},
+            "behind_seconds": self.replica.behind_seconds,
+            "copied_until": self.replica.complete_until,
+            "silent_seconds": self.replica.silent_seconds or 0.0,
+        }
 
 
 @dataclass(frozen=True)
@@ -115,7 +102,6 @@ class SwitchoverPreflight:
     """The state before a switchover or a failback.
 
     Attributes:
-        method: The name of the `DeliveryMethod`.
         source: The current primary.
         roles: The roles of the regions that answer.
         epoch: The new epoch.
@@ -123,14 +109,11 @@ class SwitchoverPreflight:
         reasons: What blocks the change, unless it is forced.
         taken: In an active-active stack, who serves each region that stays closed.
         unprotected: The primary's queues with unprotected messages; None if unknown.
-        unprotected_reasons: The `reasons` that are about unprotected messages.
-        replica: The new primary's replica of the old one; None with another delivery method.
-        recovered_queues: The number of queues whose unreplicated messages a failback delivers first.
+        replica: The new primary's replica of the old one; None if a region's traffic is back already.
         client_losses: What the brokers keep for clients, and the promotion does not carry.
         stream_gaps: Why the promoted region's streams lack messages, as clauses of the summary.
     """
 
-    method: str
     source: str
     roles: Mapping[str, Role | None]
     epoch: int
@@ -139,9 +122,7 @@ class SwitchoverPreflight:
     notes: Sequence[str] = ()
     taken: Mapping[str, str] | None = None
     unprotected: Sequence[UnprotectedQueue] | None = None
-    unprotected_reasons: Sequence[str] = ()
     replica: Replica | None = None
-    recovered_queues: int = 0
     client_losses: Sequence[str] = ()
     stream_gaps: Sequence[str] = ()
 

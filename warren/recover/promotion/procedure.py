@@ -5,11 +5,11 @@ from __future__ import annotations
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any
 
 from warren.clients.stack.region import LiveRegion
-from warren.project.procedure import Procedure, Step, do_nothing
+from warren.project.procedure import Procedure, Step
 from warren.project.progress import Progress
 from warren.recover.detection import roles
 from warren.recover.detection.roles import Role
@@ -21,35 +21,20 @@ from warren.recover.promotion.preflight import PromotionScope
 
 
 @dataclass(frozen=True)
-class Delivery:
-    """What a delivery method has delivered in the new primary.
-
-    Attributes:
-        lines: The details, as the command prints them.
-        advice: What to do next.
-        json_fields: The details for `--json`.
-    """
-
-    messages: int
-    lines: Sequence[str] = ()
-    advice: str = ""
-    json_fields: Mapping[str, Any] = field(default_factory=dict[str, Any])
-
-
-@dataclass(frozen=True)
 class PromotionResult:
     """The result of a promotion.
 
     Attributes:
         seconds: The time until the region confirmed messages; in a planned change, the time in which nobody
             could publish. A resumed run counts only its own part.
+        restored: The number of messages that the new primary has restored.
         roles: The roles of the regions that answer, after the promotion.
         journal_errors: Why some journals lack the result.
         resumed: Whether an earlier run had started it.
     """
 
     seconds: float
-    delivery: Delivery
+    restored: int
     roles: Mapping[str, Role | None]
     journal_errors: Sequence[str]
     resumed: bool
@@ -57,9 +42,7 @@ class PromotionResult:
 
     def to_json(self) -> dict[str, Any]:
         return {
-            "replayed": self.delivery.messages,
-            "jobs": [],
-            **self.delivery.json_fields,
+            "replayed": self.restored,
             "roles": roles.roles_to_json(self.roles),
             "resumed": self.resumed,
             "summary": self.summary,
@@ -83,7 +66,6 @@ class Promotion[Result: PromotionResult](Procedure, ABC):
     # These are set by `run`, before the first step.
     _run: PromotionRun
     _progress: Progress
-    _report_details: Progress
     _started_at: float
 
     def __init__(self, scope: PromotionScope) -> None:
@@ -96,15 +78,13 @@ class Promotion[Result: PromotionResult](Procedure, ABC):
         self._has_synchronous_proof = False
         self._restore_gaps: list[str] = []
 
-    def run(self, progress: Progress, report_details: Progress) -> Result:
+    def run(self, progress: Progress) -> Result:
         """Acquires the promotion in the regions' journals, and runs, prints and journals each step.
-
-        `report_details` gets the running counts of a long step.
 
         Raises:
             WarrenError: Another promotion is running, or a step failed; the next run continues from there.
         """
-        self._progress, self._report_details = progress, report_details
+        self._progress = progress
         self._started_at = time.monotonic()
         with acquire_promotion(self._journals, self._create_entry(), progress) as self._run:
             self._announce_start()
@@ -133,14 +113,8 @@ class Promotion[Result: PromotionResult](Procedure, ABC):
         """The new epoch. A resumed run keeps that of the interrupted one."""
         return self._run.entry.epoch
 
-    def _add_step(
-        self,
-        name: str,
-        description: str,
-        action: Callable[[], str],
-        follow_up: Callable[[], object] = do_nothing,
-    ) -> None:
-        self.steps.append(Step(description, action, name, follow_up))
+    def _add_step(self, name: str, description: str, action: Callable[[], str]) -> None:
+        self.steps.append(Step(description, action, name))
 
     def _add_opening_steps(self, wait_until_open: Callable[[], str]) -> None:
         self._add_step("open", f"wait until {self.to} is open to applications", wait_until_open)
@@ -186,12 +160,12 @@ class Promotion[Result: PromotionResult](Procedure, ABC):
         self._restore_gaps += gaps
         return f"{self._restored} messages restored"
 
-    def _close_journals(self, summary: str, delivery: Delivery) -> PromotionResult:
+    def _close_journals(self, summary: str) -> PromotionResult:
         """Journals the summary and returns the result."""
         unwritten = self._run.close(summary)
         return PromotionResult(
             seconds=self._seconds_until_serving,
-            delivery=delivery,
+            restored=self._restored,
             roles=actions.fetch_roles(self._regions),
             journal_errors=unwritten,
             resumed=self._run.resumed,

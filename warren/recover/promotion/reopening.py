@@ -66,7 +66,7 @@ class Reopening:
         """Writes a failover's request, by which the agents know whom not to wait for next time."""
         entry = create_entry(self.region.name, self.lost[0], self.epoch)
         with self.region.management() as management:
-            set_parameter(management, REQUEST_PARAMETER, format_request(entry, 0, lost=self.lost))
+            set_parameter(management, REQUEST_PARAMETER, format_request(entry, lost=self.lost))
         return f"declared lost in {self.region.name}: {', '.join(self.lost)}"
 
 

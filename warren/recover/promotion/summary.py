@@ -49,26 +49,22 @@ def describe_unprotected(queues: Sequence[UnprotectedQueue] | None) -> str:
     return f", and {describe_total(queues)}, which are unprotected" if queues else ""
 
 
-def describe_planned_loss(
-    source: str, stranded: Sequence[UnprotectedQueue] | None, *, forced: bool
-) -> str:
+def describe_planned_loss(source: str, stranded: Sequence[UnprotectedQueue] | None) -> str:
     """Describes what a planned change has not delivered.
 
     Args:
         source: The region that closed.
         stranded: Its queues with unprotected messages; None if they were not counted.
-        forced: Whether the user overrode an obstacle other than such messages.
     """
-    parts = ["messages may be lost, since the change was forced"] if forced else []
     if stranded is None:
-        parts.append(f"unprotected messages were not counted, and stay in {source}")
-    elif stranded:
-        parts.append(f"not delivered, and still in {source}: {describe_total(stranded)}")
-    return "; ".join(parts) or NONE_LOST
+        return f"unprotected messages were not counted, and stay in {source}"
+    if stranded:
+        return f"not delivered, and still in {source}: {describe_total(stranded)}"
+    return NONE_LOST
 
 
 def summarize_restore(lost: str, restored: int, lacking: Sequence[str], since: str) -> str:
-    """Summarizes a promotion from a replica; `lacking` says why messages may be missing."""
+    """Summarizes a promotion; `lacking` says why messages may be missing."""
     if lacking:
         lost = f"messages may be missing, since {' and '.join(lacking)}" + (
             "" if lost == NONE_LOST else f"; {lost}"

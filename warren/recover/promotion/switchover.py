@@ -10,19 +10,15 @@ from warren.clients.stack.region import LiveRegion, ask_regions, refuse_unknown_
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command
+from warren.recover.decision.readiness import assess_replica
 from warren.recover.decision.unfinished import describe_running
 from warren.recover.detection import roles
 from warren.recover.detection.clients import list_client_losses
+from warren.recover.detection.replicas import read_replica
 from warren.recover.detection.revisions import list_outdated_reasons
 from warren.recover.detection.roles import Role
 from warren.recover.detection.streams import list_stream_gaps, list_trimming_obstacles
-from warren.recover.detection.unprotected import (
-    LEFT_OUT,
-    STREAM,
-    find_inventory,
-    list_obstacles,
-    read_own_inventory,
-)
+from warren.recover.detection.unprotected import find_inventory, read_own_inventory
 from warren.recover.journal.entry import PLANNED_KINDS, Entry, PromotionKind
 from warren.recover.journal.journal import (
     Journal,
@@ -32,16 +28,9 @@ from warren.recover.journal.journal import (
     read_merged_entries,
 )
 from warren.recover.promotion.closed_region import describe_undelivered
-from warren.recover.promotion.delivery_method import (
-    find_delivery_method,
-    refuse_unprotected_region,
-    select_delivery_method,
-)
 from warren.recover.promotion.preflight import PromotionScope, SwitchoverPreflight
+from warren.recover.promotion.standby import refuse_standby_copies, refuse_unprotected_region
 from warren.recover.promotion.switchover_steps import SwitchoverProcedure
-
-NON_BLOCKING_REASONS = (LEFT_OUT, STREAM)
-"""Unprotected messages that are named, and do not block: nobody can empty a stream by consuming it."""
 
 
 class Switchover:
@@ -61,12 +50,10 @@ class Switchover:
         to: str,
         directory: Path,
         without: Sequence[str] = (),
-        *,
-        keep_leftovers: bool = False,
     ) -> None:
         refuse_unknown_regions(outputs, to, *without)
         self._outputs, self._to, self._directory = outputs, to, directory
-        self._without, self._keeps_leftovers = without, keep_leftovers
+        self._without = without
         self._regions: dict[str, LiveRegion] = {}
         self._silent: dict[str, WarrenError] = {}
         excluded = {*without, *outputs.lost} - {to}
@@ -89,7 +76,10 @@ class Switchover:
         """
         states = {name: region.fetch_agent_state() for name, region in self._regions.items()}
         region_roles = {name: roles.parse_role(state) for name, state in states.items()}
-        if region_roles[self._to] is None:
+        links, state = self._outputs.links, states[self._to]
+        if state is None or region_roles[self._to] is None:
+            if state is not None:
+                refuse_standby_copies(links, self._outputs.primary, self._to, state)
             raise WarrenError(
                 f"Fencing is inactive in {self._to}, which a switchover needs.",
                 "If dr.fence is on, its agent has just started: try again in a few seconds. Otherwise change "
@@ -103,19 +93,16 @@ class Switchover:
             return self._check_active_active(region_roles, taken, epoch)
         if primary == self._to:
             source = self._find_old_primary(epoch)
+            refuse_standby_copies(links, source, self._to, state)
             left = find_inventory(source, self._to, states)
-            method = select_delivery_method(self._outputs.links, source, self._to, states[self._to])
             return SwitchoverPreflight(
-                method.name,
                 source,
                 region_roles,
                 epoch,
                 True,
                 [],
                 unprotected=left and left.nonempty_queues,
-                replica=method.find_replica(
-                    self._outputs.links, source, self._to, states[self._to]
-                ),
+                replica=read_replica(state, source),
                 stream_gaps=list_stream_gaps(source, self._to, states),
             )
         if primary not in {*self._regions, *self._silent, *self._without}:
@@ -131,11 +118,9 @@ class Switchover:
                 f"A switchover needs the old primary. If {primary} is lost: "
                 f"{suggest_command(f'warren failover --to {self._to} --lost {primary}')}.",
             )
-        refuse_unprotected_region(self._outputs.links, primary, self._to)
-        method = select_delivery_method(self._outputs.links, primary, self._to, states[self._to])
-        ready = method.assess_readiness(
-            self._to, primary, self._outputs.links, states, NON_BLOCKING_REASONS
-        )
+        refuse_unprotected_region(links, primary, self._to)
+        refuse_standby_copies(links, primary, self._to, state)
+        ready = assess_replica(self._to, primary, states)
         entries, unread = self._read_entries()
         inventory = find_inventory(primary, self._to, states)
         own = read_own_inventory(states[self._to], primary)
@@ -143,14 +128,12 @@ class Switchover:
             *ready.reasons,
             *list_trimming_obstacles(primary, self._to, states),
             *list_outdated_reasons(self._to, primary, states, self._outputs),
-            *method.list_switchover_obstacles(self._build_scope(primary), entries, own),
             *describe_running(entries),
             *(error.message for error in self._silent.values()),
             *unread,
         ]
         next_epoch = roles.next_epoch(region_roles, self._outputs.epoch)
         return SwitchoverPreflight(
-            method.name,
             primary,
             region_roles,
             next_epoch,
@@ -158,7 +141,6 @@ class Switchover:
             reasons,
             notes=describe_undelivered(own, self._to),
             unprotected=None if inventory is None else inventory.nonempty_queues,
-            unprotected_reasons=list_obstacles(inventory, primary, NON_BLOCKING_REASONS),
             replica=ready.replica,
             client_losses=list_client_losses(primary, self._to, states),
             stream_gaps=list_stream_gaps(primary, self._to, states),
@@ -187,28 +169,15 @@ class Switchover:
             self._open_journals(), create_entry(self._to, preflight.source, 0, self._kind)
         )
 
-    def plan(
-        self, preflight: SwitchoverPreflight, margin_ms: int, *, force: bool = False
-    ) -> SwitchoverProcedure:
-        """Returns the steps; `margin_ms` is the value of `--margin`.
+    def plan(self, preflight: SwitchoverPreflight, *, force: bool = False) -> SwitchoverProcedure:
+        """Returns the steps.
 
         With `force`, the new primary opens even if it still holds messages that the old one has restored.
         """
-        scope = self._build_scope(preflight.source)
-        return find_delivery_method(preflight.method).plan_switchover(
-            scope, preflight, margin_ms, force=force
-        )
+        return SwitchoverProcedure(self._build_scope(preflight.source), preflight, force=force)
 
     def _build_scope(self, source: str) -> PromotionScope:
-        return PromotionScope(
-            self._kind,
-            self._outputs,
-            self._directory,
-            self._to,
-            source,
-            self._regions,
-            self._keeps_leftovers,
-        )
+        return PromotionScope(self._kind, self._outputs, self._to, source, self._regions)
 
     def _open_journals(self) -> list[Journal]:
         return open_journals(self._regions)

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from warren.project.procedure import Procedure
 from warren.project.suggestions import name_project, suggest_command
-from warren.recover.detection.replicas import is_replicated
 from warren.recover.detection.roles import format_roles
-from warren.recover.detection.unprotected import suggest_protection
+from warren.recover.detection.unprotected import PROTECTION_REMEDY
 from warren.recover.promotion.failover_steps import FailoverProcedure, FailoverResult
 from warren.recover.promotion.switchover_steps import SwitchoverProcedure, SwitchoverResult
 
@@ -42,7 +41,7 @@ def format_failover_plan(procedure: FailoverProcedure) -> str:
     for text in preflight.silent:
         lines.append(f"Does not answer, and is not needed: {text}")
     if procedure.order:
-        lines += ["", procedure.describe_order_delay()]
+        lines += ["", "With --order nobody can publish until all is restored."]
     return "\n".join([*lines, "", *_list_steps(procedure)])
 
 
@@ -68,11 +67,16 @@ def _list_steps(procedure: Procedure) -> list[str]:
     return [f"  {number}. {text}" for number, text in enumerate(descriptions, 1)]
 
 
-def format_failover_result(result: FailoverResult) -> str:
+def format_failover_result(result: FailoverResult, to: str, lost: str) -> str:
     """Describes the state afterwards, and what to do when the lost region is back."""
     lines = [*format_roles(result.roles), "", f"open to applications after {result.seconds:.1f} s"]
-    lines += [*result.delivery.lines, *(f"not written: {text}" for text in result.journal_errors)]
-    return "\n".join([*lines, "", result.delivery.advice])
+    lines += [f"not written: {text}" for text in result.journal_errors]
+    advice = (
+        f"When {lost} is back it stays closed, and {to} restores its last messages by itself. To make {lost} "
+        f"primary again: {suggest_command(f'warren failback --to {lost}')}. "
+        f"{suggest_command('warren status')} reports when {lost} is back."
+    )
+    return "\n".join([*lines, "", advice])
 
 
 def format_switchover_plan(procedure: SwitchoverProcedure) -> str:
@@ -93,7 +97,7 @@ def format_switchover_plan(procedure: SwitchoverProcedure) -> str:
         ),
         f"Delivered again: unreplicated messages that consumers in {to} acknowledged before it closed."
         if is_active_active
-        else f"Delivered again: {procedure.repeated_messages}.",
+        else "Delivered again: messages that consumers hold unacknowledged when the region closes.",
     ]
     if preflight.notes:
         lines += ["", *preflight.notes]
@@ -103,7 +107,7 @@ def format_switchover_plan(procedure: SwitchoverProcedure) -> str:
 
 
 def _list_stranded(procedure: SwitchoverProcedure) -> list[str]:
-    preflight, links = procedure.preflight, procedure.scope.outputs.links
+    preflight = procedure.preflight
     pause = f"Nobody can publish from when {preflight.source} closes until {procedure.to} is open."
     others = [f"  {text}" for text in preflight.client_losses]
     others = ["Not carried over:", *others] if others else []
@@ -118,7 +122,7 @@ def _list_stranded(procedure: SwitchoverProcedure) -> list[str]:
     return [
         f"Not delivered, since unprotected. They stay in {preflight.source} until it is primary again:",
         *(f"  {item.describe()}" for item in preflight.unprotected),
-        f"{suggest_protection(is_replicated=is_replicated(links, preflight.source, procedure.to))}.",
+        f"{PROTECTION_REMEDY}.",
         pause,
         *others,
     ]
@@ -129,12 +133,9 @@ def format_switchover_result(
 ) -> str:
     """Describes the result of a switchover or a failback. In an active-active stack no region has closed."""
     took = "it was open after" if is_active_active else "nobody could publish for"
-    lines = [*format_roles(result.roles), ""]
-    lines += [f"{took} {result.seconds:.1f} s", *result.delivery.lines]
+    lines = [*format_roles(result.roles), "", f"{took} {result.seconds:.1f} s"]
     lines += [
         f"not delivered, still in {source}: {item.describe()}" for item in result.stranded or ()
     ]
     lines += [f"not written: {text}" for text in result.journal_errors]
-    if result.delivery.advice:
-        lines += ["", result.delivery.advice]
     return "\n".join(lines)

@@ -7,7 +7,7 @@ import re
 from collections.abc import Generator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import (
@@ -82,12 +82,10 @@ def convert_to_stack(
     mqtt.drop_sessions(source, notes)
     broker = configuration.convert_rabbitmq_conf(source, notes)
     # The topology decides whether queues can be replicated, and that decides their types.
-    has_plugin, noted, clusters = (
-        len(target.contexts) > 1,
-        len(notes.entries),
-        deepcopy(source.clusters),
-    )
+    noted, clusters, obstacles = len(notes.entries), deepcopy(source.clusters), list[str]()
+    standbys = list(target.contexts)[1:]
     while True:
+        has_plugin = len(target.contexts) > 1
         topology, secrets = definitions.convert_topology(
             source.definitions,
             notes,
@@ -97,11 +95,10 @@ def convert_to_stack(
         )
         values = _assemble_values(source, target, topology, deepcopy(broker), notes)
         with _without_conversion(topology):
-            obstacles = _add_dr_settings(values, source, stack, notes, has_plugin=has_plugin)
-            is_settled = not (has_plugin and obstacles) or parse(values, stack).dr.replicates_queues
-        if is_settled:
+            found = _fit_to_replication(values, source, stack, notes, has_standby=has_plugin)
+        if not found:
             break
-        has_plugin, source.clusters = False, clusters
+        obstacles, target, source.clusters = found, _keep_first_region(target), clusters
         del notes.entries[noted:]
     shovel_safety.drop_unused_clusters(values, source.clusters, notes)
     notes.drop_changes_of_omitted()
@@ -116,9 +113,8 @@ def convert_to_stack(
         )
     shovel_safety.note_unread_destinations(final, notes)
     note_ignored_declarations(final, notes)
-    outcome = "standby copies too" if final.dr.replicates_queues else "queues are not replicated"
     for obstacle in obstacles:
-        notes.add_change(("dr",), f"{outcome}: {obstacle}")
+        notes.add_change(("dr",), f"no standby in {', '.join(standbys)}: {obstacle}")
     text = stack_text.format_stack_file(values, notes.comments_by_path(), head)
     if len(text.encode()) > yaml_file.MAX_BYTES:
         raise standby.too_large_error(
@@ -179,13 +175,19 @@ def _assemble_values(
     return values
 
 
-def _add_dr_settings(
-    values: JsonObject, source: ImportSource, stack: str, notes: Notes, *, has_plugin: bool
+def _keep_first_region(target: NewStackOptions) -> NewStackOptions:
+    first = next(iter(target.contexts))
+    clusters = {name: cluster for name, cluster in target.clusters.items() if name == first}
+    return replace(target, contexts={first: target.contexts[first]}, clusters=clusters)
+
+
+def _fit_to_replication(
+    values: JsonObject, source: ImportSource, stack: str, notes: Notes, *, has_standby: bool
 ) -> list[str]:
-    """Drops invalid values and chooses what standbys get. Returns why queues can't be replicated."""
-    # First without links, whose rules would remove what the standby can't copy or fence.
-    values["dr"].pop("shape", None)
-    values["dr"].pop("replicate", None)
+    """Drops invalid values, and returns why queues can't be replicated to a standby."""
+    # First without the replication, whose rules would remove what a standby can't replicate or fence.
+    roles = values["dr"]
+    values["dr"] = {key: roles[key] for key in roles if key != "replicate"} | {"shape": "none"}
     drop_invalid_settings(values, stack, notes)
     restrict_logins(values["broker"], source, notes)
     settings = parse(values, stack)
@@ -193,17 +195,15 @@ def _add_dr_settings(
         values, settings, source.definitions, source.clusters, notes
     ):
         settings = parse(values, stack)
-    standby.restrict_feeders_to_primary(values, settings, notes, has_plugin=has_plugin)
-    obstacles = standby.find_replication_obstacles(values, settings, stack)
-    values["dr"] |= standby.choose_dr_settings(settings, notes, replicated=not obstacles)
-    if values["dr"].get("shape") == "active-passive" and obstacles:
-        drop_invalid_settings(values, stack, notes)
-    return obstacles
+    standby.restrict_feeders_to_primary(values, settings, notes)
+    standby.refuse_too_many_queues(settings)
+    values["dr"] = roles
+    return standby.find_replication_obstacles(values, settings, stack) if has_standby else []
 
 
 @contextmanager
 def _without_conversion(topology: JsonObject) -> Generator[None]:
-    """Turns off, for a while, the keys that are invalid until `dr.replicate` is chosen."""
+    """Turns off, for a while, the keys that are invalid without the replication."""
     defaults = {"converted": False, "max_priority": None}
     chosen = [
         (item, key, item[key])

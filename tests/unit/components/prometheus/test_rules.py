@@ -22,11 +22,8 @@ from warren.components.settings.models.monitoring import (
     Thresholds,
     validate_alert_names,
 )
-from warren.components.settings.values import duration_seconds
 from warren.components.shared.alert_files import list_alerts, list_entries
 from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe, WatchedLink
-from warren.legacy.copies.preflight import CLOCK_TOLERANCE_SECONDS
-from warren.recover.decision.readiness import MARGIN_SECONDS
 
 AGENT_METRICS = ROOT / "components/erlang/apps/warren_agent/src/warren_agent_metrics.erl"
 
@@ -179,12 +176,6 @@ def test_alert_overrides_change_duration_and_severity() -> None:
 
 def test_each_alert_but_the_watchdog_may_be_changed() -> None:
     assert [key for key, _ in validate_alert_names(alerts())] == [("alerts", "Watchdog")]
-
-
-def test_clock_threshold_is_within_the_replay_margin() -> None:
-    assert (
-        duration_seconds(Thresholds().clock_difference) == CLOCK_TOLERANCE_SECONDS <= MARGIN_SECONDS
-    )
 
 
 def test_command_in_an_alert_names_the_stack() -> None:

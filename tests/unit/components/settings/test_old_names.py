@@ -41,10 +41,10 @@ def test_old_key_is_in_the_schema_but_not_in_the_reference() -> None:
 
 
 @pytest.mark.parametrize("old", FLAGS)
-@pytest.mark.parametrize("command", ["switchover", "failback", "drill", "leftovers"])
+@pytest.mark.parametrize("command", ["switchover", "failback", "drill"])
 def test_old_flag_name_is_accepted(command: str, old: str) -> None:
     above = GROUP.make_context("warren", [command])
-    where = ["--in" if command == "leftovers" else "--to", "east"]
+    where = ["--to", "east"]
     found = GROUP.get_command(above, command).make_context(
         command, [*where, f"--{old}"], parent=above
     )

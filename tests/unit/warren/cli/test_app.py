@@ -34,8 +34,6 @@ COMMANDS = (
     "status",
     "outputs",
     "client",
-    "replay",
-    "leftovers",
     "failover",
     "switchover",
     "failback",

@@ -79,7 +79,7 @@ def test_unknown_user_region_or_vhost_lists_the_choices(monkeypatch, arguments, 
     assert caught.value.exit_code == 2
 
 
-def test_outputs_without_client_settings_suggest_up(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_outputs_without_client_settings_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     old = {key: value for key, value in KNOWN.items() if key != "client"}
-    with pytest.raises(WarrenError, match="warren up --stack dev"):
+    with pytest.raises(WarrenError, match="has no client settings"):
         asked(monkeypatch, "--user", "producer", outputs=old)

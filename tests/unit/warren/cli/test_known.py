@@ -15,9 +15,6 @@ from warren.clients.stack.records import Access
 from warren.components.shared.stack_outputs import serialize_outputs
 from warren.deploy.outputs import load_outputs
 from warren.errors import WarrenError
-from warren.legacy.copies.replay import text as module
-from warren.legacy.copies.replay.request import ReplayJob, ReplayProgress
-from warren.legacy.copies.replay.text import ReplayProgressPrinter
 from warren.observe.status.status import fetch_status
 
 GROUP = get_command(app)
@@ -67,8 +64,6 @@ def test_break_glass_works_without_a_project(clone, monkeypatch, tmp_path_factor
         "failover",
         "switchover",
         "failback",
-        "replay",
-        "leftovers",
         "history",
         "drill",
         "disconnect",
@@ -89,32 +84,3 @@ def test_status_reads_the_monitoring_password_from_the_region(estate):
     passwords = {login.password for login in estate.logins if login.user == "monitoring"}
     assert passwords == {"of-its-own"}
     assert found.domain == "x.test"
-
-
-def test_a_stalled_replay_is_reported_once_a_minute_until_it_moves(monkeypatch) -> None:
-    clock, lines = [0.0], []
-    monkeypatch.setattr(module, "monotonic", lambda: clock[0])
-    teller = ReplayProgressPrinter("west", "kubectl logs rabbitmq-0", lines.append)
-
-    def printed(second, read):
-        clock[0] = second
-        lines.clear()
-        done = ReplayJob("shop", "orders", ["audit"], "done")
-        teller(
-            ReplayProgress(
-                "one", (done, ReplayJob("shop", "orders", ["work"], "carrying", read=read))
-            )
-        )
-        return [line.partition(". ")[0] for line in lines]
-
-    assert printed(100, 5) == ["0 delivered, 1 of 2 copies done"]
-    assert printed(159, 5) == []
-    assert printed(160, 5) == ["no progress for 60 s, still waiting for: shop/work"]
-    assert "Read the agent's log: kubectl logs rabbitmq-0. " in lines[0]
-    assert lines[0].endswith("warren health --region west")
-    assert printed(161, 5) == []
-    assert printed(220, 5) == ["no progress for 120 s, still waiting for: shop/work"]
-    # Reading messages that are for other queues is progress too.
-    assert printed(280, 6) == []
-    assert printed(339, 6) == []
-    assert printed(340, 6) == ["no progress for 60 s, still waiting for: shop/work"]

@@ -22,8 +22,6 @@ LIGHT = [
     "warren.cli.failback",
     "warren.cli.drill",
     "warren.cli.dashboard",
-    "warren.legacy.copies.commands.replay",
-    "warren.legacy.copies.commands.leftovers",
     "warren.cli.disconnect",
     "warren.observe.status.status",
 ]
@@ -58,14 +56,13 @@ def heavy(modules: list[str]) -> list[str]:
     """Modules that have no business in a command that only looks."""
     small = (
         "client_settings", "converted_queues", "document_compression", "durations", "quantities",
-        "engine_protocol", "json_types", "link_monitoring", "stack_outputs", "standby_copies",
+        "engine_protocol", "json_types", "link_monitoring", "stack_outputs",
         "names", "names.backup", "names.external", "names.link_templates",
         "argument_names", "kubeconfig", "utf8",
     )  # fmt: skip
     allowed = {
         "warren.components",
         "warren.components.shared",
-        "warren.components.legacy",  # its __init__, to find the copies
         *(f"warren.components.shared.{name}" for name in small),
     }
     # pydantic is not among them: the command line's own library loads it to read arguments.

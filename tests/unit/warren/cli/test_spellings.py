@@ -39,8 +39,6 @@ def read_help(*command):
         ("load --html a.html east", "load --region east --report a.html"),
         ("dashboard --html=a.html", "dashboard --report a.html"),
         ("disconnect -u app --in east", "disconnect -u app --region east"),
-        ("leftovers --in east", "leftovers --region east"),
-        ("replay --of a --in b --margin 0.5", "replay --of a --region b --margin 500ms"),
         ("restore --to latest --in west", "restore --at latest --region west"),
         ("backup verify --to latest --in b", "backup verify --at latest --scratch-region b"),
         (
@@ -59,7 +57,6 @@ def test_old_spelling_parses_like_the_new_one_without_a_warning(old, new, capsys
 def test_a_duration_reaches_the_command_as_seconds():
     assert parse("restart")["timeout"] == 1800
     assert parse("dashboard --since 2d")["since"] == 172_800
-    assert parse("switchover --to west")["margin"] == 0.1
     assert "[default: 30m]" in read_help("restart")
 
 

@@ -31,12 +31,12 @@ def test_unhealthy_stack_fails_up_in_text_and_json(run_up, form):
 
 
 def test_lasting_problem_is_reported_without_failing_up(run_up):
-    """A hole in a copy stays for a day; an `up` made meanwhile is not a failure for it."""
-    gap = "copy of orders has a gap: it is old"
+    """No waiting solves it, so it is no failure of an `up`."""
+    gap = "streams of east have entries that can't be replicated"
     found = run_up(estate(lasting=[gap]))
     assert found.exit_code == 0
     assert "dev: DEGRADED" in found.stdout
-    assert "not waiting for: east.west:shop: copy of orders has a gap" in found.stderr
+    assert "not waiting for: east.west:shop: streams of east have entries" in found.stderr
     assert run_up(estate("exchange orders: it is error", lasting=[gap])).exit_code == 1
 
 

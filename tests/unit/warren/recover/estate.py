@@ -1,11 +1,11 @@
-"""An estate of two regions, of which west keeps copies of east."""
+"""A stack of two regions, each of which keeps a replica of the other."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import itertools
 from dataclasses import replace
 
-from warren.components.shared.link_monitoring import CopiedExchange, LinkMonitoring
+from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs, RegionOutputs, StackOutputs
 
 
@@ -25,19 +25,12 @@ def _region(name: str, role: str) -> RegionOutputs[str]:
     )
 
 
-def copied(source: str, target: str, **exchanges: Sequence[str]) -> LinkOutputs:
-    """The link by which one region keeps copies of another one's exchanges, each with its queues."""
-    copies = tuple(
-        CopiedExchange(
-            source, target, "shop", name, f"tee.{name}", f"stream.{name}", f"holes.{name}",
-            3600, tuple(queues),
-        )
-        for name, queues in exchanges.items()
-    )  # fmt: skip
-    name = f"{source}.{target}:shop:copy"
-    return LinkOutputs(
-        name, "copy", source, target, "shop", LinkMonitoring("exchanges", copies=copies)
-    )
+def link_regions(*names: str, kind: str = "replication") -> list[LinkOutputs]:
+    """A link from each of the regions to each other one."""
+    return [
+        LinkOutputs(f"{one}.{other}:*:{kind}", kind, one, other, "w", LinkMonitoring("queues"))
+        for one, other in itertools.permutations(names, 2)
+    ]
 
 
 KNOWN: StackOutputs[str] = StackOutputs(
@@ -46,15 +39,12 @@ KNOWN: StackOutputs[str] = StackOutputs(
     primary="east",
     epoch=1,
     regions={"east": _region("east", "primary"), "west": _region("west", "standby")},
-    links=[copied("east", "west", orders=["work", "audit"], returns=["work"])],
+    links=link_regions("east", "west"),
     names=None,
     ca="",
     users={},
     operators={},
 )
-
-BOTH = replace(KNOWN, links=[*KNOWN.links, copied("west", "east", orders=["work"])])
-"""East keeps copies of west, too."""
 
 
 def with_north(known: StackOutputs[str]) -> StackOutputs[str]:

@@ -14,9 +14,8 @@ import pytest
 import yaml
 from typer.testing import CliRunner, Result
 
-from tests.unit.warren.recover.estate import BOTH
+from tests.unit.warren.recover.estate import KNOWN
 from tests.unit.warren.recover.places import Place, answering
-from tests.unit.warren.recover.queues import Queues, faked
 from warren.cli.app import app
 from warren.components.shared.stack_outputs import LinkOutputs, serialize_outputs
 from warren.observe.status import region_query
@@ -42,10 +41,6 @@ class FakeRegion(Place):
         super().__init__(name)
         self.lost = self.echo = False
         self.told: tuple[int, str] = (1, "east")
-        self.source = OTHER[name]
-        self.marked, self.watermark = ["work", "audit"], 100_000
-        self.copies = [{"source": self.source, "exchange": "orders", "complete": True, "why": []}]
-        self.clocks = {}
         self.beats = 0
         self.other: FakeRegion
 
@@ -81,7 +76,6 @@ class FakeRegion(Place):
         peer = {"epoch": epoch, "primary": primary, "open": primary != self.name}
         peers = {self.other.name: {**peer, "heard": self.hears}}
         found["role"] |= {"why": why, "peers": peers, "declared_epoch": self.told[0]}
-        found["links"] = [{**found["links"][0], "lag_seconds": 0.4}]
         told = {self.other.name: 98_000 + self.beats}
         return found | {"peers": {self.other.name: self.hears}, "told": told}
 
@@ -93,17 +87,17 @@ class Estate:
         outputs: as the last `up` left them.
     """
 
-    def __init__(self, directory: Path, regions: dict[str, FakeRegion], queues: Queues) -> None:
-        self.directory, self.regions, self.queues = directory, regions, queues
+    def __init__(self, directory: Path, regions: dict[str, FakeRegion]) -> None:
+        self.directory, self.regions = directory, regions
         (directory / "Pulumi.yaml").write_text("name: warren\nruntime: python\n", "utf-8")
         self.file = directory / "Pulumi.prod.yaml"
         self.write(primary="east", standby=["west"], epoch=1)
         operators = {name: {"admin": "secret", "monitoring": "seen"} for name in regions}
-        self.outputs = replace(BOTH, operators=operators)
+        self.outputs = replace(KNOWN, operators=operators)
 
     def write(self, **dr: Any) -> None:
         """The stack file, by hand."""
-        config = {"warren:dr": {"shape": "active-passive", **dr}}
+        config = {"warren:dr": {"shape": "active-passive", "replicate": "queues", **dr}}
         self.file.write_text(yaml.safe_dump({"config": config}), "utf-8")
 
     @property
@@ -140,11 +134,10 @@ class Estate:
 @pytest.fixture
 def fake_stack(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Estate]:
     """East is primary at epoch 1, and all is well."""
-    queues = faked(monkeypatch, east=0)
     regions: dict[str, Any] = answering(monkeypatch, "east", "west", make=FakeRegion)
     for name, region in regions.items():
         region.other = regions[OTHER[name]]
-    found = Estate(tmp_path, regions, queues)
+    found = Estate(tmp_path, regions)
     monkeypatch.setattr(
         "warren.deploy.outputs.read_stack_outputs", lambda *_: serialize_outputs(found.outputs)
     )

@@ -15,18 +15,20 @@ from tests.unit.warren.recover.config_maps import ConfigMaps
 from warren.clients.rabbitmq import ManagementError
 from warren.clients.stack import region
 from warren.errors import WarrenError
-from warren.legacy.copies.replay import target
 from warren.project.progress import Progress
 from warren.recover.journal import run
 from warren.recover.journal.entry import step_title
 from warren.recover.journal.journal import Journal
-from warren.recover.promotion import actions, closed_region
+from warren.recover.promotion import actions, closed_region, handover
 
 
 class Place:
     """A surviving region: parameters, what its agents tell, and what they do about a raised epoch.
 
     Attributes:
+        replica: its replica of each other region.
+        record: what its agents journal of a promotion that a command has announced.
+        unreleased: its messages that another region has restored.
         queue: what its brokers say of any single queue.
         document: what is declared.
         pods: that are ready.
@@ -49,28 +51,15 @@ class Place:
         self.answers = True
         self.silent = 0
         self.puts: list[str] = []
-        self.marked = ["work"]
-        self.watermark = 90_000
-        self.source = "east"
-        self.watermarks: dict[tuple[str, str], int] = {}
-        self.queues: dict[str, int] = {}
-        self.copies: list[dict[str, Any]] = []
-        self.outbound_depths = [0]
-        self.clocks = {"east": 0.9}
-        self.short_ms: int | None = None
+        self.replica: dict[str, Any] = {"messages": 7 * (name == "west"), "complete_until": 100_000}
+        self.replica |= {"behind_seconds": 0.4, "repeat_seconds": 0.6, "silent_seconds": 0}
+        self.record: dict[str, Any] = {"state": "done", "delivered": 7, "lacking": []}
+        self.unreleased: int | None = 0
         self.promotions: list[dict[str, Any]] = []
         self.unprotected: list[dict[str, Any]] | None = []
         self.received: list[dict[str, Any]] | None = []
 
     def get(self, path: str) -> Any:
-        if path.startswith("/api/queues?"):
-            waiting = (
-                self.outbound_depths.pop(0)
-                if len(self.outbound_depths) > 1
-                else self.outbound_depths[0]
-            )
-            depths = (("tee.orders", waiting), ("tee.returns", 0), *self.queues.items())
-            return [{"vhost": "shop", "name": name, "messages": count} for name, count in depths]
         if path.startswith("/api/queues/"):
             return self.queue
         name = path.rpartition("/")[2]
@@ -80,16 +69,15 @@ class Place:
         assert path == f"/api/global-parameters/{value['name']}"
         self.puts.append(value["name"])
         self.parameters[value["name"]] = value["value"]
-        if value["name"].startswith("warren_replay_"):
-            identity = json.loads(value["value"])["id"]
-            job = {"vhost": "shop", "exchange": "orders", "queues": ["work"], "state": "done"}
-            progress = {
-                "v": 1,
-                "id": identity,
-                "jobs": [{**job, "delivered": 7, "short_ms": self.short_ms}],
-            }
-            name = value["name"].replace("replay", "replayed")
-            self.parameters[name] = json.dumps(progress)
+
+    def _list_promotions(self) -> list[dict[str, Any]]:
+        """Its agents restore the replica as soon as the announced epoch is raised."""
+        request = json.loads(self.parameters.get("warren_promotion_request", "{}"))
+        if not request or request["epoch"] > self.parameters["warren_role"]["epoch"]:
+            return self.promotions
+        times = {"began": 1, "ended": 2, "to": self.name, "method": "replica"}
+        earlier = [one for one in self.promotions if one["epoch"] != request["epoch"]]
+        return [*earlier, {**request, **times, **self.record}]
 
     @property
     def state(self) -> dict[str, Any]:
@@ -108,23 +96,20 @@ class Place:
             "connections": 0,
             "peers": {"east": {"heard": self.heard}},
         }
+        promotions, replica = self._list_promotions(), self.replica
+        if any(one["state"] == "done" for one in promotions) or (role.get("taken")):
+            replica = replica | {"messages": replica.get("blocked", 0)}
+        others = {"east", "west", "north"} - {self.name}
         return {
             "active": True,
             "now": 100_000,
-            "marks": [
-                {"source": self.source, "vhost": "shop", "queue": queue, "mark": self.watermark}
-                for queue in self.marked
-            ]
-            + [
-                {"source": source, "vhost": "shop", "queue": queue, "mark": watermark}
-                for (source, queue), watermark in self.watermarks.items()
-            ],
-            "copies": self.copies,
-            "links": [{"link": f"{self.source}.{self.name}:shop:copy", "lag_seconds": 4.0}],
+            "replication": {
+                "replicas": dict.fromkeys(others, replica),
+                "unreleased": {"messages": self.unreleased, "counted": 100_000},
+            },
             "role": told if self.fenced else None,
-            "clocks": self.clocks,
-            "promotions": self.promotions,
-            **({} if self.unprotected is None else {"inventory": _for_all(self.unprotected)}),
+            "promotions": promotions,
+            "inventory": {} if self.unprotected is None else _for_all(self.unprotected),
             "inventories": {} if self.received is None else _for_all(self.received),
         }
 
@@ -136,8 +121,7 @@ def unprotected(queue, reason, messages, unexamined=0):
 
 
 def _for_all(queues):
-    carried = [] if any(item["queue"] == "work" for item in queues) else [["shop", "work"]]
-    summary = {"at": 100_000, "queues": queues, "more": [], "carried": carried}
+    summary = {"at": 100_000, "queues": queues, "more": []}
     return dict.fromkeys(("east", "west", "north"), summary)
 
 
@@ -189,10 +173,9 @@ def answering(
     )
     monkeypatch.setattr(region.agent, "fetch_state", lambda cluster, *_: cluster.place.state)
     monkeypatch.setattr(region.agent, "fetch_page", page)
-    for module in (region, actions, target):
+    for module in (region, actions, handover):
         monkeypatch.setattr(module, "POLL_SECONDS", 0)
     monkeypatch.setattr(closed_region, "SETTLED_SECONDS", 0)
-    monkeypatch.setattr("warren.legacy.copies.closed_region.SETTLED_SECONDS", 0)
     return found
 
 

@@ -11,10 +11,8 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.unit.warren.recover.fake_stack import Estate, fake_stack
-from warren.cli import recovery
 from warren.cli.app import app
 from warren.errors import WarrenError
-from warren.legacy.copies.replay.text import ReplayProgressPrinter
 from warren.project.suggestions import UNKNOWN_STACK
 from warren.recover.promotion import actions, failover
 
@@ -36,10 +34,9 @@ def test_a_failover_of_prod_suggests_no_failback_of_dev(lost_primary: Estate) ->
     options = f"--stack prod --cwd {lost_primary.directory} --engine embedded"
     assert f"warren failback --to east {options}. " in done.output
     assert f"warren status {options} reports" in done.output
-    replay = re.search(r"warren (replay .*?)\. ", done.output)
-    assert replay
-    pasted = CliRunner().invoke(app, [*shlex.split(replay[1]), "--dry-run"])
-    assert "Messages of east to deliver in west" in pasted.output
+    status = re.search(r"warren (status .*?) reports", done.output)
+    assert status
+    assert "primary west, epoch 2" in CliRunner().invoke(app, shlex.split(status[1])).output
 
 
 def test_a_failover_without_the_state_suggests_commands_that_need_none(
@@ -79,16 +76,10 @@ def test_the_placeholder_of_an_unknown_stack_deploys_nothing(fake_stack: Estate)
     assert not Path(fake_stack.directory, ".warren").exists()
 
 
-def test_stalled_replay_suggests_the_agents_log_command(
+def test_a_region_that_stays_closed_suggests_the_agents_log_command(
     lost_primary: Estate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    given: list[tuple[str, str]] = []
-
-    def make_teller(region: str, logs: str, _progress: object) -> recovery.ReplayProgressPrinter:
-        given.append((region, logs))
-        return ReplayProgressPrinter(region, logs, print)
-
-    monkeypatch.setattr("warren.legacy.copies.procedure.ReplayProgressPrinter", make_teller)
-    assert lost_primary.type(OVER).exit_code == 0
+    monkeypatch.setattr(actions, "OPEN_SECONDS", 0)
+    lost_primary.regions["west"].opens = False
     logs = "kubectl --context west --namespace rabbitmq logs rabbitmq-0 --container warden"
-    assert given == [("west", logs)]
+    assert logs in str(lost_primary.type(OVER).exception)

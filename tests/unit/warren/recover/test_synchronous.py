@@ -10,8 +10,7 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.drills import KNOWN, WANTED
-from tests.unit.warren.recover.places import answering, quiet
-from tests.unit.warren.recover.replicating import LINKS, REPLICATED, Replicating
+from tests.unit.warren.recover.places import Place, answering, quiet
 from warren.cli.app import app
 from warren.observe.status.status_model import RegionStatus, StackStatus
 from warren.observe.status.synchronous import add_synchronous_queues
@@ -33,7 +32,7 @@ REPORT = {
 }
 
 
-class Synchronizing(Replicating):
+class Synchronizing(Place):
     def __init__(self, name, **changes):
         super().__init__(name)
         self.report = REPORT | changes
@@ -51,11 +50,11 @@ def west(monkeypatch):
     return answering(monkeypatch, "east", "west", "north", make=Synchronizing)["west"]
 
 
-def fail_over(choice="refuse", outputs=REPLICATED):
+def fail_over(choice="refuse", outputs=KNOWN):
     """Returns the dry run and the summary."""
     failover = Failover(outputs, "west", "east", Path())
-    procedure = failover.plan(failover.run_preflight(choice), 0, order=False)
-    return format_failover_plan(procedure), procedure.run(quiet, quiet).summary
+    procedure = failover.plan(failover.run_preflight(choice), order=False)
+    return format_failover_plan(procedure), procedure.run(quiet).summary
 
 
 @pytest.mark.usefixtures("west")
@@ -84,7 +83,7 @@ def test_the_summary_goes_by_the_restore_and_not_by_the_dry_run(west):
     "setting", ["{without_standby: refuse}", "{without_standby: continue}", "[]"]
 )
 def test_the_command_reads_the_choice_from_the_stack_file(monkeypatch, tmp_path, setting):
-    monkeypatch.setattr("warren.cli.failover.load_outputs", lambda *_: REPLICATED)
+    monkeypatch.setattr("warren.cli.failover.load_outputs", lambda *_: KNOWN)
     monkeypatch.setattr(Failover, "wait_for_source_heartbeats", lambda _: False)
     (tmp_path / "Pulumi.yaml").write_text("name: warren\nruntime: python\n")
     (tmp_path / "__main__.py").touch()
@@ -108,9 +107,9 @@ def test_continue_is_proven_only_with_a_majority_of_voters(west, monkeypatch, is
 
 def test_a_failover_names_the_other_standby_if_that_is_synchronous(west):
     west.report |= {"standby": "north", "proven": False}
-    regions = {**REPLICATED.regions, "north": REPLICATED.regions["west"]}
-    links = [*LINKS, replace(LINKS[1], to="north")]
-    plan, _ = fail_over(outputs=replace(REPLICATED, regions=regions, links=links))
+    regions = {**KNOWN.regions, "north": KNOWN.regions["west"]}
+    links = [*KNOWN.links, replace(KNOWN.links[1], to="north")]
+    plan, _ = fail_over(outputs=replace(KNOWN, regions=regions, links=links))
     assert "warren failover --to north --lost east" in plan
     assert "nacks" not in plan
 
@@ -174,7 +173,7 @@ def test_status_shows_the_synchronous_standby():
         (Synchronizing("east", state="joining", standby=None), "synchronous yet", False),
         (Synchronizing("east", state="refusing"), "without_standby: continue", True),
         (Synchronizing("east", uncovered=["shop/log"]), "shop/log", True),
-        (Replicating("east"), "the stack file has dr.synchronous, but", False),
+        (Place("east"), "the stack file has dr.synchronous, but", False),
     ],
 )
 def test_status_is_degraded_unless_all_selected_queues_are_synchronous(east, text, is_proven):

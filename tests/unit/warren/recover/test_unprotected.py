@@ -1,4 +1,4 @@
-"""Messages that no copy has, as the commands tell of them and treat them."""
+"""Messages that no replica has, as the commands tell of them and treat them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from warren.recover.promotion import closed_region
 
 __all__ = ["fake_stack"]
 
-TUTORIAL = [unprotected("tasks", "undeclared", 100), unprotected("work", "bypassed", 20)]
+TUTORIAL = [unprotected("tasks", "classic", 100), unprotected("work", "classic", 20)]
 
 
 def hold(estate, queues):
@@ -33,15 +33,15 @@ def test_standby_is_not_ready_with_unprotected_messages(fake_stack):
     assert [item["name"] for item in west["unprotected"]] == ["shop/tasks", "shop/work"]
     text = run(fake_stack, "status")
     assert "s + 120 messages" in text
-    assert "shop/work: 20 messages (they passed no copied exchange)" in text
+    assert "shop/work: 20 messages (a classic queue)" in text
 
 
 @pytest.mark.parametrize(
     ("queue", "ready", "said"),
     [
-        (unprotected("tasks", "undeclared", 0), True, "which are empty now: shop/tasks"),
+        (unprotected("tasks", "classic", 0), True, "which are empty now: shop/tasks"),
         (unprotected("logs", "left_out", 9), True, "9 messages of shop/logs, which the stack"),
-        (unprotected("work", "bypassed", 0, 5), False, "shop/work: 5 messages not examined yet"),
+        (unprotected("work", "classic", 0, 5), False, "shop/work: 5 messages not examined yet"),
         (unprotected("down", "classic", 0, None), False, "shop/down: its messages are not counted"),
     ],
 )
@@ -80,36 +80,33 @@ def test_failover_reports_unprotected_messages(fake_stack, queues, before, after
 
 def test_failback_keeps_unprotected_messages_in_their_queues(fake_stack):
     hold(fake_stack, TUTORIAL)
-    fake_stack.queues.held["east"] = 25
     fake_stack.regions["east"].lost = True
     run(fake_stack, "failover --to west --lost east --yes")
     fake_stack.regions["east"].lost = False
-    fake_stack.regions["east"].watermark = fake_stack.regions["west"].watermark = 10**14
     assert "east holds 120 messages of shop/tasks" in fake_stack.type("status").stdout
     text = run(fake_stack, "failback --to east --yes")
     assert "kept for the consumers in east: shop/work: 20 messages" in text
-    assert (fake_stack.queues.held["east"], fake_stack.queues.quarantined["east"]) == (25, 0)
 
 
 @pytest.mark.parametrize(
     ("queues", "said"),
     [
         (TUTORIAL, "Not delivered, and still in east: 120 messages of shop/tasks, shop/work"),
-        ([unprotected("work", "bypassed", 0, 5)], "an unknown number of messages of shop/work"),
+        ([unprotected("work", "classic", 0, 5)], "an unknown number of messages of shop/work"),
         (None, "were not counted, and stay in east"),
     ],
 )
-def test_switchover_does_not_quarantine_unprotected_messages(fake_stack, monkeypatch, queues, said):
+def test_switchover_names_unprotected_messages_and_needs_force(
+    fake_stack, monkeypatch, queues, said
+):
     monkeypatch.setattr(closed_region, "COUNT_SECONDS", 0)
     hold(fake_stack, queues)
-    fake_stack.queues.held["east"] = 25
     assert fake_stack.type("switchover --to west --yes").exit_code == 1
     assert said in run(fake_stack, "switchover --to west --yes --force").splitlines()[-1]
-    assert fake_stack.queues.quarantined["east"] == 0
 
 
-def test_a_stream_is_named_and_does_not_block_a_switchover(fake_stack):
-    hold(fake_stack, [unprotected("events", "stream", 9)])
+def test_an_excluded_queue_is_named_and_does_not_block_a_switchover(fake_stack):
+    hold(fake_stack, [unprotected("events", "left_out", 9)])
     assert (
         "9 messages of shop/events"
         in run(fake_stack, "switchover --to west --yes").splitlines()[-1]
@@ -118,5 +115,4 @@ def test_a_stream_is_named_and_does_not_block_a_switchover(fake_stack):
 
 def test_unprotected_messages_in_the_target_do_not_block_a_switchover(fake_stack):
     fake_stack.regions["west"].unprotected = TUTORIAL
-    fake_stack.queues.held["west"] = 25
     assert json.loads(run(fake_stack, "switchover --to west --dry-run --json"))["reasons"] == []

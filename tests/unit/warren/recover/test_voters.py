@@ -15,6 +15,8 @@ def make_voters(**changed):
         "armed": True,
         "pause": {"serial": 0, "paused": False, "by": ""},
         "obstacle": None,
+        "suspicion": "none",
+        "stalled_seconds": 0,
         "elected": None,
         "settings": {"lease_ms": 10_000, "max_lag_ms": 30_000, "hold_down_ms": 600_000},
         "voters": {"east": True, "north": True, "west": True},
@@ -47,12 +49,9 @@ def test_a_blocked_election_names_its_setting_and_the_command():
     assert "warren failover --to REGION --lost east --dry-run" in problem
 
 
-def test_a_pause_and_a_hold_down_are_shown():
+def test_a_pause_is_shown():
     paused = make_voters(pause={"serial": 1, "paused": True, "by": "ada@desk"})
     assert summarize_voters(paused).startswith("PAUSED by ada@desk")
-    assert summarize_voters(make_voters(elected={"at": 0})).startswith(
-        "held down for another 100 s"
-    )
 
 
 def test_an_election_without_a_synchronous_standby_says_so():
@@ -61,7 +60,7 @@ def test_an_election_without_a_synchronous_standby_says_so():
 
 
 def test_a_hold_down_that_spares_only_a_stalled_primary_leaves_the_failover_on():
-    voters = make_voters(elected={"at": 0}, suspicion="none")
+    voters = make_voters(elected={"at": 0})
     assert summarize_voters(voters).startswith("on, for stalls held down for another 100 s")
 
 

@@ -224,17 +224,18 @@ def test_orphaned_consumer_beside_the_live_link_is_reported() -> None:
 
 
 def test_problems_of_a_link_to_a_lost_region_are_not_awaited() -> None:
-    """Also not what comes right by itself where both ends are there."""
-    copy = {"link": SPEC.name, "exchange": "orders", "complete": False}
-    states = {"west": {"copies": [{**copy, "why": ["no mark of queue orders yet"]}]}}
-    asked = assess_link(SPEC, {}, {}, states=states)
-    assert (len(asked.problems), asked.lasting) == (1, [])
-    found = assess_link_of_lost_region(SPEC, {}, states)
-    assert (found.state, found.problems, found.lasting) == (
-        "unknown",
-        asked.problems,
-        asked.problems,
-    )
+    """That nothing arrives is left out, and what waiting does not solve is kept."""
+    spec = LinkOutputs("queues", "replication", "east", "west", "*", LinkMonitoring("queues"))
+    replica = {
+        "complete_until": 1,
+        "silent_seconds": 60,
+        "errors": {"messages": "2 are unreadable"},
+    }
+    states = {"west": {"replication": {"replicas": {"east": replica}}}}
+    asked = assess_link(spec, {}, {}, states=states)
+    assert (len(asked.problems), asked.lasting) == (2, ["2 are unreadable"])
+    found = assess_link_of_lost_region(spec, {}, states)
+    assert (found.state, found.problems, found.lasting) == ("unknown", asked.lasting, asked.lasting)
 
 
 def shown(*links: LinkStatus) -> list[list[str]]:

@@ -5,7 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.warren.recover.replicating import REPLICATED, Replicating
+from tests.unit.warren.recover.estate import KNOWN
+from tests.unit.warren.recover.places import Place
 from warren.observe.status import region_query
 from warren.observe.status.status import fetch_status
 from warren.recover.detection.roles import parse_role
@@ -16,12 +17,12 @@ def fetch(monkeypatch, west_applied: str):
         region = region_query.skip_lost_region(name, outputs).region
         applied = west_applied if name == "west" else "new"
         revision = {"digest": "d", "time": 1, "regions": {name: "new"}, "applied": applied}
-        state = Replicating(name).state | {"revision": revision}
+        state = Place(name).state | {"revision": revision}
         region = replace(region, reachable=True, lost=False, problems=[], fence=parse_role(state))
         return region_query.RegionAnswers(replace(region, nodes_ready=3), measured=state)
 
     monkeypatch.setattr(region_query, "query_region", query_region)
-    return fetch_status("dev", REPLICATED, Path())
+    return fetch_status("dev", KNOWN, Path())
 
 
 @pytest.mark.parametrize(("applied", "is_ready"), [("new", True), ("old", False)])

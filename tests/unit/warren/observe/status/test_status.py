@@ -308,7 +308,7 @@ def test_brokers_without_metrics_are_not_queried_for_them(estate: Estate) -> Non
         backlog=(BacklogQueue("east", "shop", "waits"),),
         feeds=(RequiredBinding("east", "shop", "orders", "waits"),),
     )
-    link = LinkOutputs("east.west:shop", "copy", "east", "west", "shop", watch)
+    link = LinkOutputs("east.west:shop", "federation", "east", "west", "shop", watch)
     known = replace(parse_stack_outputs(estate.outputs()), links=[link])
 
     def waiting(*, metrics: bool) -> int | None:

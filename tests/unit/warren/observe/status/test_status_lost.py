@@ -9,10 +9,7 @@ from typing import Any
 import pytest
 
 from tests.unit.warren.observe.status.regions import Estate, estate, status_after_up
-from warren.components.legacy.copies.link_kind import CopyLink
-from warren.components.link_definitions import LinkContext as LinkEstate
-from warren.components.link_definitions import describe_link_monitoring
-from warren.components.settings.models.topology.topology import Topology
+from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, LinkStateProbe
 from warren.components.shared.stack_outputs import (
     LinkOutputs,
     parse_stack_outputs,
@@ -96,26 +93,17 @@ def test_administrator_is_not_restored_in_a_lost_region(estate: Estate) -> None:
 def test_links_with_an_end_in_a_lost_region_are_unknown_and_not_waited_for(
     estate: Estate, source: str
 ) -> None:
-    """What its other end holds is told all the same: it is what a replay would go by."""
+    """What its other end holds is reported all the same."""
     target = "west" if source == "east" else "east"
-    link = CopyLink.model_validate(
-        {"from": source, "to": target, "vhost": "shop", "exchanges": ".*", "max_age": "12h"}
-    )
-    topology = Topology.model_validate({"vhosts": {"shop": {"exchanges": {"orders": {}}}}})
-    watched = describe_link_monitoring(link, LinkEstate(topology, {}, {"east": "e", "west": "w"}))
-    spec = LinkOutputs(link.name, "copy", source, target, "shop", watched)
-    shovel = {"vhost": "shop", "name": f"warren.copy.{source}.orders", "state": "starting"}
-    estate.east.set("/api/shovels", [shovel])
-    estate.east.set("/api/queues/shop/warren.tee.west.orders", {"messages": 5})
-    estate.east.set("/api/queues/shop/warren.holes.west.orders", {"messages": 1})
+    state = LinkStateProbe(target, "/api/shovels", {"name": "audit"}, "state", "running", "audit")
+    watched = LinkMonitoring("shovels", (BacklogQueue(source, "shop", "waits"),), (state,))
+    spec = LinkOutputs("audit", "shovel", source, target, "shop", watched)
+    estate.east.set("/api/shovels", [{"vhost": "shop", "name": "audit", "state": "starting"}])
+    estate.east.set("/api/queues/shop/waits", {"messages": 5})
     outputs = {**lost(estate, "west"), "links": [serialize_outputs(spec)]}
     (found,) = status_after_up(outputs).links
     assert found.state == "unknown"
-    if source == "east":
-        assert (found.lag_messages, found.copies[0].complete) == (5, False)
-        assert "copy of orders has a gap" in found.problems[0]
-    else:
-        assert (found.lag_messages, found.problems) == (None, [])
+    assert (found.lag_messages, found.problems) == (5 if source == "east" else None, [])
     assert status_after_up(outputs).transient_problems == []
 
 

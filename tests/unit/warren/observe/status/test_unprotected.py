@@ -17,35 +17,26 @@ from warren.setup.new_project import project
 __all__ = ["estate"]
 
 
-def values(shape, queues):
-    vhost = {"queues": {f"jobs{number}": {} for number in range(queues)}}
-    roles = {"primary": "east", "standby": ["west"], "shape": shape, "replicate": "exchanges"}
+def values():
+    vhost = {"queues": {"jobs": {}}}
+    roles = {"primary": "east", "standby": ["west"], "shape": "none"}
     return dev() | {"links": [], "topology": {"vhosts": {"shop": vhost}}, "dr": roles}
 
 
-@pytest.mark.parametrize(
-    ("shape", "queues", "said"),
-    [
-        ("none", 1, "'west' protects nothing"),
-        ("active-passive", 0, "'west' protects nothing"),
-        ("active-passive", 25, "fencing is off too"),
-    ],
-)
-def test_settings_warn_of_a_standby_that_protects_nothing(shape, queues, said):
-    assert said in list_warnings(parse(values(shape, queues)))[-1]
+def test_settings_warn_of_a_standby_that_protects_nothing():
+    assert "'west' protects nothing" in list_warnings(parse(values()))[-1]
 
 
 def test_plan_and_up_warn_before_contacting_a_cluster(tmp_path):
     project.write_project(tmp_path, "dev", "config: {}")
-    config = {f"warren:{key}": value for key, value in values("active-passive", 1).items()}
+    config = {f"warren:{key}": value for key, value in values().items()}
     engine, said = EmbeddedEngine(replace(read_project(tmp_path, "dev"), config=config)), []
     engine.preview(said.append)
     with pytest.raises(WarrenError, match="Cannot read the kubeconfig"):
         engine.up(said.append)
-    assert sum("no standby gets the messages of queue 'jobs0'" in line for line in said) == 2
+    assert sum("'west' protects nothing" in line for line in said) == 2
 
 
 def test_status_notes_a_standby_that_protects_nothing(estate):
     text = format_status(estate.status())
     assert "NOTE: standby west protects nothing" in text
-    assert "NOTE: no standby protects " in text

@@ -10,9 +10,8 @@ import pytest
 from tests.support.clock import Clock
 from warren.observe.status import waiting
 from warren.observe.status.links import LinkStatus
-from warren.observe.status.status_model import RegionStatus, StackStatus
+from warren.observe.status.status_model import StackStatus
 from warren.project.project import Project
-from warren.recover.detection.agent_reports import AgentReport
 
 CONTENDED = "2 connections consume 'q' in east"
 
@@ -71,31 +70,3 @@ def test_no_settling_delay_without_a_link_restart(monkeypatch: pytest.MonkeyPatc
     world = World([(0, ""), (3, CONTENDED)])
     _settled(world, monkeypatch)
     assert world.now == 0
-
-
-UNHEARD = {"complete": "unknown", "why": ["no heartbeat has come by it yet"]}
-LATE = {"complete": False, "why": ["it begins 0.2 s after the mark of queue work"]}
-HOLE = {"complete": False, "why": ["a hole: messages were dropped before they were copied"]}
-
-
-@pytest.mark.parametrize(
-    ("reports", "state", "seconds"),
-    [
-        pytest.param([UNHEARD, LATE, {"complete": True, "why": []}], "running", 2, id="new"),
-        pytest.param([LATE], "incomplete", waiting.COPY_START_SECONDS, id="after a backlog"),
-        pytest.param([HOLE], "incomplete", 0, id="with a hole"),
-        pytest.param([UNHEARD], "unknown", 0, id="of a lost region"),
-    ],
-)
-def test_new_copy_is_awaited_until_complete(monkeypatch, reports, state, seconds):
-    class Copying(World):
-        def status(self, *_, **__):
-            report = {"link": "copy", **reports[min(int(self.now), len(reports) - 1)]}
-            west = RegionStatus(True, "standby", 1, 1, "", "", "", "")
-            west.warden = AgentReport(True, copies=[report])
-            link = LinkStatus("copy", "copy", "east", "west", state, 0)
-            return StackStatus("dev", "east", 1, {"west": west}, [link])
-
-    world = Copying([])
-    _settled(world, monkeypatch)
-    assert world.now == seconds

@@ -1,4 +1,4 @@
-"""What agents tell, in the status: lag in seconds, watermarks, copies; and nothing where none answers."""
+"""What agents tell, in the status: lag in seconds; and nothing where none answers."""
 
 from __future__ import annotations
 
@@ -15,7 +15,6 @@ from warren.clients import agent
 from warren.clients.rabbitmq import Login
 from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.legacy.copies.reports import describe_incomplete_copies
 from warren.observe.status.links import LinkStatus, assess_link
 from warren.observe.status.status_model import RegionStatus, StackStatus
 from warren.observe.status.text import format_status
@@ -27,8 +26,8 @@ from warren.recover.detection.agent_reports import (
 )
 
 SPEC = LinkOutputs(
-    "copy",
-    "copy",
+    "shovel",
+    "shovel",
     "east",
     "west",
     "shop",
@@ -37,7 +36,7 @@ SPEC = LinkOutputs(
 
 
 def state(region: str, lag_seconds: Any = 0.5, **more: Any) -> dict[str, Any]:
-    told = {"link": "copy", "lag_seconds": lag_seconds, "at_least": False}
+    told = {"link": "shovel", "lag_seconds": lag_seconds, "at_least": False}
     return {
         "schema": "warren.warden/1",
         "region": region,
@@ -47,10 +46,6 @@ def state(region: str, lag_seconds: Any = 0.5, **more: Any) -> dict[str, Any]:
         "queues": [
             {"vhost": "shop", "queue": "work", "age_seconds": 2.5, "mark": 1, "empty": False}
         ],
-        "marks": [
-            {"source": "east", "vhost": "shop", "queue": "work", "mark": 7, "age_seconds": 1.0}
-        ],
-        "copies": [{"link": "copy", "exchange": "orders", "complete": True, "why": []}],
         "peers": {"east": True},
         **more,
     }
@@ -70,68 +65,23 @@ def judged(states: dict[str, Any]) -> LinkStatus:
         ({}, None),
         # Another version's, and a third region's.
         ({"west": state("west", "soon")}, None),
-        ({"west": {"links": {"copy": 3}}}, None),
+        ({"west": {"links": {"shovel": 3}}}, None),
         ({"north": state("north", 8.0)}, None),
     ],
 )
 def test_lag_is_the_larger_of_what_both_ends_measure(
     states: dict[str, Any], wanted: Lag | None
 ) -> None:
-    assert read_link_lag("copy", "east", "west", states) == wanted
-
-
-def test_incomplete_copy_is_a_problem_and_an_unknown_one_is_not() -> None:
-    def copies(complete: bool | None, *why: str) -> dict[str, Any]:
-        one = {"link": "copy", "exchange": "orders", "complete": complete, "why": list(why)}
-        return {"west": state("west", copies=[one])}
-
-    assert describe_incomplete_copies("copy", "west", copies(True)) == {}
-    assert (
-        describe_incomplete_copies("copy", "west", copies(None, "no heartbeat has come by it yet"))
-        == {}
-    )
-    assert judged(copies(False, "a hole", "no mark of queue work")).problems == [
-        "the copy of orders is not complete: a hole; no mark of queue work"
-    ]
-    assert describe_incomplete_copies("other", "west", copies(False, "a hole")) == {}
-
-
-@pytest.mark.parametrize(("code", "is_awaited"), [("no_watermark", True), ("hole", False)])
-def test_a_gap_is_judged_by_its_code_in_any_wording(code, is_awaited) -> None:
-    copy = {"link": "copy", "complete": False, "why": ["so"], "codes": [code]}
-    problems = describe_incomplete_copies("copy", "west", {"west": state("west", copies=[copy])})
-    assert list(problems.values()) == [is_awaited]
-
-
-def test_copy_problems_are_reported_and_only_a_missing_watermark_is_awaited() -> None:
-    """It is told within seconds of a start; beside a hole it makes no difference."""
-
-    def lacking(*why: str) -> StackStatus:
-        copy = {"link": "copy", "exchange": "orders", "complete": False, "why": list(why)}
-        return estate(judged({"west": state("west", copies=[copy])}))
-
-    found = lacking("a hole")
-    assert found.verdict == "degraded"
-    assert found.problems == ["copy: the copy of orders is not complete: a hole"]
-    assert (
-        found.transient_problems
-        == lacking("no mark of queue work", "a hole").transient_problems
-        == []
-    )
-    found.links[0].problems.append("exchange orders: it is error")
-    assert found.transient_problems == ["copy: exchange orders: it is error"]
-    found = lacking("no mark of queue work")
-    assert found.transient_problems == found.problems != []
+    assert read_link_lag("shovel", "east", "west", states) == wanted
 
 
 def test_agent_report_is_parsed_and_malformed_fields_are_ignored() -> None:
     found = parse_agent_report(state("west"))
     assert found.answered
     assert found.oldest == [{"vhost": "shop", "queue": "work", "age_seconds": 2.5}]
-    assert [item["mark"] for item in found.marks] == [7]
     assert found.peers == {"east": True}
     assert parse_agent_report(None) == AgentReport()
-    assert parse_agent_report({"marks": 3, "peers": [], "copies": ["x"]}) == AgentReport(
+    assert parse_agent_report({"queues": 3, "peers": [], "links": ["x"]}) == AgentReport(
         answered=True
     )
     assert parse_agent_report({"fence_failure": None}).unfenced == ""
@@ -152,7 +102,7 @@ def test_status_shows_lag_and_stays_healthy_without_an_agent() -> None:
     assert estate(without).verdict == "healthy"
     told = judged({"west": state("west", 12.34)})
     assert format_status(estate(told)).splitlines()[-1].endswith("?               12.3 s")
-    never = [{"link": "copy", "lag_seconds": 12.34, "at_least": True}]
+    never = [{"link": "shovel", "lag_seconds": 12.34, "at_least": True}]
     told = judged({"west": state("west", links=never)})
     assert format_status(estate(told)).endswith("at least 12.3 s")
     data = json.loads(json.dumps(estate(told).to_json()))

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.warren.recover.places import answering
-from tests.unit.warren.recover.replicating import REPLICATED, Replicating
+from tests.unit.warren.recover.estate import KNOWN
+from tests.unit.warren.recover.places import Place, answering
 from warren.observe.status.unprotected import describe_client_losses
 from warren.recover.detection.clients import list_client_losses
 from warren.recover.promotion.failover import Failover
@@ -17,7 +17,7 @@ RETAINED = "12 retained MQTT messages, which stay in east"
 MISMATCHED = {"count": 9, "mismatches": [{"stream": "shop/log", "offset": 1509}], "mismatched": 3}
 
 
-class Retaining(Replicating):
+class Retaining(Place):
     @property
     def state(self):
         counted = {"inventory": {"west": INVENTORY}, "inventories": {"east": INVENTORY}}
@@ -34,28 +34,28 @@ def build_states(east, west):
 
 def test_dry_runs_and_status_name_retained_messages(monkeypatch):
     places = answering(monkeypatch, "east", "west", make=Retaining)
-    switchover = Switchover(REPLICATED, "west", Path())
+    switchover = Switchover(KNOWN, "west", Path())
     preflight = switchover.run_preflight()
-    text = format_switchover_plan(switchover.plan(preflight, 0, force=False))
+    text = format_switchover_plan(switchover.plan(preflight, force=False))
     assert (RETAINED in text, "Lost: nothing" in text, preflight.reasons) == (True, False, [])
-    failover = Failover(REPLICATED, "west", "east", Path())
-    assert RETAINED in format_failover_plan(failover.plan(failover.run_preflight(), 0, order=False))
+    failover = Failover(KNOWN, "west", "east", Path())
+    assert RETAINED in format_failover_plan(failover.plan(failover.run_preflight(), order=False))
     [note] = describe_client_losses(["east"], {name: one.state for name, one in places.items()})
     assert note.startswith(f"a promotion of west would not carry {RETAINED}")
 
 
 def test_dry_runs_name_an_applications_hash_ring(monkeypatch):
-    places = answering(monkeypatch, "east", "west", make=Replicating)
+    places = answering(monkeypatch, "east", "west")
     places["west"].replica["rings"] = ["shop/shards"]
     switchover, failover = (
-        Switchover(REPLICATED, "west", Path()),
-        Failover(REPLICATED, "west", "east", Path()),
+        Switchover(KNOWN, "west", Path()),
+        Failover(KNOWN, "west", "east", Path()),
     )
     preflight = switchover.run_preflight()
-    text = format_switchover_plan(switchover.plan(preflight, 0))
+    text = format_switchover_plan(switchover.plan(preflight))
     assert ("shop/shards" in text, "Lost: nothing" in text, preflight.reasons) == (True, False, [])
     assert "shop/shards" in format_failover_plan(
-        failover.plan(failover.run_preflight(), 0, order=False)
+        failover.plan(failover.run_preflight(), order=False)
     )
 
 
@@ -67,10 +67,9 @@ def test_streams_with_equal_offsets_are_not_named():
     ("west", "is_active_active", "said"),
     [
         (MISMATCHED, False, "in west: shop/log up to 1509, and 2 more streams"),
-        (None, False, "of 9 streams, since west runs an earlier release"),
         ({"count": 9}, True, "in 9 streams, since each region of an active-active stack"),
     ],
-    ids=["mismatch", "earlier release", "active-active"],
+    ids=["mismatch", "active-active"],
 )
 def test_streams_whose_readers_could_lose_their_place_are_named(west, is_active_active, said):
     states = build_states({"count": 9}, west)

@@ -54,13 +54,6 @@ def test_an_earlier_declared_epoch_is_read_from_its_field_in_any_wording(declare
     assert found == changed(EAST, why=why, told_earlier=is_earlier)
 
 
-def test_an_earlier_agents_stack_file_note_is_stripped_from_the_reason() -> None:
-    """It is told the file by `up` alone, and can't know what was written since."""
-    note = "; the stack file is behind: it should say dr.primary east, dr.epoch 2"
-    found = parse_role({"role": TOLD["role"] | {"why": f"primary at epoch 2{note}"}})
-    assert found == changed(EAST, told_earlier=True)
-
-
 @pytest.mark.parametrize(
     "state",
     [None, {}, {"role": None}, {"role": {}}, {"role": TOLD["role"] | {"epoch": "x"}},

@@ -14,9 +14,9 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.drills import KNOWN, PLACE, WANTED, _ledger, build_failed_drill
+from tests.unit.warren.recover.estate import link_regions
 from tests.unit.warren.recover.places import Place as Region
 from tests.unit.warren.recover.places import answering, journal
-from tests.unit.warren.recover.queues import faked
 from warren.cli.app import app
 from warren.components.shared.client_settings import Endpoint
 from warren.components.shared.stack_outputs import NamesOutputs
@@ -32,7 +32,7 @@ from warren.recover.drill.drill import (
 from warren.recover.drill.measurements import ProbeLog, compute_figures, count_per_bin
 from warren.recover.drill.probe import ProbeRoute
 from warren.recover.drill.report import drill_to_json, format_drill_report, render_drill_page
-from warren.recover.promotion import switchover
+from warren.recover.promotion import handover, switchover
 
 
 class Probe:
@@ -60,27 +60,9 @@ class Probe:
 @pytest.fixture
 def places(monkeypatch: pytest.MonkeyPatch) -> dict[str, Region]:
     found = answering(monkeypatch, "east", "west")
-    faked(monkeypatch, east=0)
     monkeypatch.setattr(drill, "POLL_SECONDS", 0)
     monkeypatch.setattr(drill, "START_SECONDS", 0)
     monkeypatch.setattr(drill, "Probe", Probe)
-    # Watermarks that are newer than any replay.
-    state = Region.state.fget
-    assert state is not None
-
-    def report_marks(place: Region) -> dict[str, Any]:
-        now = 4_000_000_000_000
-        source = {"east": "west", "west": "east"}[place.name]
-        watermarks = [
-            {"source": source, "vhost": "shop", "queue": queue, "mark": now}
-            for queue in ("work", "audit")
-        ]
-        found = state(place)
-        inventory = {name: {**one, "at": now} for name, one in found["inventory"].items()}
-        return {**found, "now": now, "marks": watermarks, "inventory": inventory}
-
-    monkeypatch.setattr(Region, "state", property(report_marks))
-    found["east"].source = "west"
     return found
 
 
@@ -101,8 +83,8 @@ def test_a_drill_switches_over_and_back(places: dict[str, Region]) -> None:
         # What an alert on drills that are too long ago goes by.
         assert time.time() - 60 < place.parameters[DRILLED_PARAMETER]["time"] <= time.time()
     assert "rto_s=" in summarize_drill(found)
-    assert [step.change for step in found.finished_steps] == ["west"] * 8 + ["east"] * 8
-    assert any(line.startswith("to east: 1. epoch: ") for line in said)
+    assert [step.change for step in found.finished_steps] == ["west"] * 7 + ["east"] * 7
+    assert any(line.startswith("to east: 2. epoch: ") for line in said)
 
 
 def test_probe_uses_the_global_name_if_there_is_one(
@@ -129,8 +111,8 @@ def test_probe_uses_the_global_name_if_there_is_one(
 def test_a_stopped_drill_names_the_primary_and_can_be_resumed(
     places: dict[str, Region], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("warren.legacy.copies.closed_region.DRAIN_SECONDS", 0)
-    places["east"].outbound_depths = [9]
+    monkeypatch.setattr(handover, "STALLED_SECONDS", 0)
+    places["west"].record = {"state": "replaying"}
     found, _ = _run_drill()
     assert (found.verdict, found.unfinished_target, found.primary, found.epoch) == (
         "stopped",
@@ -138,7 +120,7 @@ def test_a_stopped_drill_names_the_primary_and_can_be_resumed(
         "west",
         2,
     )
-    assert "west has not received 9 messages of east" in found.stopped
+    assert "7 messages of east are still to restore" in found.stopped
     assert found.journal_errors == ["the drill, since the switchover to west is unfinished"]
     (entry,) = journal(places["west"]).read_entries()
     assert (entry.kind, entry.ended) == ("switchover", "")
@@ -158,19 +140,15 @@ def test_the_drill_switches_back_once_nothing_blocks(
 ) -> None:
     del places
     monkeypatch.setattr(drill, "SETTLE_SECONDS", 60 if times == 2 else 0)
-    left = [[], *[["consumers have to settle first"]] * times]
+    left = [[], *[["west is restoring"]] * times]
 
     def reasons(*_: object) -> list[str]:
         return left.pop(0) if left else []
 
-    monkeypatch.setattr(
-        "warren.legacy.copies.delivery_method.describe_unacknowledged_replays", reasons
-    )
+    monkeypatch.setattr(switchover, "describe_running", reasons)
     found, said = _run_drill()
     assert (found.verdict, found.primary) == (verdict, primary)
-    told = [
-        line for line in said if "waiting to switch back: consumers have to settle first" in line
-    ]
+    told = [line for line in said if "waiting to switch back: west is restoring" in line]
     assert len(told) == 1
     if verdict == "stopped":
         assert "The switchover back is blocked" in found.stopped
@@ -211,7 +189,6 @@ def test_failing_probe_changes_nothing(
         ({"messages": 0, "consumers": 2}, PLACE, "has 2 consumers"),
         ({"messages": 5, "consumers": 0}, PLACE, "holds 5 messages"),
         (None, PLACE, "has no queue work"),
-        ({}, replace(PLACE, queue="other"), "does not reach"),
         ({}, replace(PLACE, user="nobody"), "There is no user 'nobody'"),
     ],
 )
@@ -226,6 +203,14 @@ def test_queues_of_applications_are_refused(
     with pytest.raises(WarrenError, match=reason):
         Drill(KNOWN, replace(WANTED, place=place), Path()).run_preflight()
     assert places["east"].puts == []
+
+
+@pytest.mark.parametrize("name", ["east", "west"])
+def test_a_drill_through_standby_copies_is_refused(places: dict[str, Region], name: str) -> None:
+    places[name].replica["complete_until"] = None
+    both = replace(KNOWN, links=[*KNOWN.links, *link_regions("east", "west", kind="copy")])
+    with pytest.raises(WarrenError, match=f"{name} keeps standby copies"):
+        Drill(both, WANTED, Path()).run_preflight()
 
 
 def test_user_with_a_hashed_password_is_refused() -> None:

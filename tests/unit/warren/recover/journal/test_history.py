@@ -11,7 +11,6 @@ import pytest
 from tests.unit.warren.recover.estate import KNOWN
 from tests.unit.warren.recover.places import Place, answering, journal
 from warren.clients.kubernetes import ApiError
-from warren.legacy.copies.received import list_received_replays
 from warren.recover.journal.entry import merge_journals
 from warren.recover.journal.history import format_history
 from warren.recover.journal.journal import create_entry, format_utc_now
@@ -86,9 +85,3 @@ def test_up_continues_without_any_journal(regions: dict[str, Place]) -> None:
         place.answers = False
     (said,) = _report_promotion()
     assert said.startswith("NOTE: no journal has the promotion of west")
-
-
-def test_an_entry_of_up_counts_as_no_replay() -> None:
-    """What was not settled in the old primary stays there, and the new one was given none of it."""
-    by_up = replace(create_entry("west", "east", 2, "up"), ended=format_utc_now())
-    assert list(list_received_replays([by_up], "west")) == []

@@ -9,13 +9,8 @@ from typing import Any
 
 import pytest
 
-from tests.golden.documents import read
-from tests.unit.warren.recover.estate import BOTH, with_north
+from tests.unit.warren.recover.estate import KNOWN
 from tests.unit.warren.recover.places import Place, answering, journal, quiet
-from warren.errors import WarrenError
-from warren.legacy.copies.received import list_received_replays
-from warren.legacy.copies.replay.target import ReplayTarget
-from warren.legacy.copies.unreplicated import refuse_undelivered
 from warren.recover.decision.unfinished import (
     describe_gaps,
     describe_running,
@@ -29,12 +24,10 @@ from warren.recover.promotion.failback import Failback
 from warren.recover.promotion.failover import Failover
 from warren.recover.promotion.switchover import Switchover
 
-PROMOTED = replace(BOTH, primary="west", epoch=2)
-(DONE,) = read("promotions")["promotions"]
-RUNNING = {
-    **{key: value for key, value in DONE.items() if key not in ("ended", "clock", "delivered")},
-    "state": "replaying",
-}
+PROMOTED = replace(KNOWN, primary="west", epoch=2)
+BEGUN = {"id": "epoch-2-east", "epoch": 2, "from": "east", "to": "west", "kind": "failover"}
+RUNNING = BEGUN | {"began": 100_000, "method": "replica", "state": "replaying", "lacking": []}
+DONE = RUNNING | {"state": "done", "ended": 100_000, "delivered": 200}
 OBSERVED = {**RUNNING, "state": "observed", "kind": "planned", "began": 500_000}
 
 
@@ -45,7 +38,6 @@ def regions(monkeypatch: pytest.MonkeyPatch) -> dict[str, Place]:
     for place in found.values():
         place.parameters["warren_role"] = {"epoch": 2, "primary": "west"}
     found["west"].promotions, found["east"].promotions = [DONE], [OBSERVED]
-    found["east"].source = "west"
     return found
 
 
@@ -57,7 +49,7 @@ def test_history_has_the_promotion_once_and_from_the_promoted_region(regions) ->
     shown = format_history(list_entries())
     assert shown.count("epoch 2  ") == 1
     assert "failover --to west --lost east  by the agents of west" in shown
-    assert "replayed: 200 messages replayed" in shown
+    assert "restored: 200 messages restored" in shown
     assert "May be missing: until east is back" in shown
     assert "its own journal has the result" in format_history(list_entries("west"))
 
@@ -83,20 +75,9 @@ def test_failback_knows_that_the_region_was_primary(regions) -> None:
     assert (before.source, before.epoch) == ("west", 3)
 
 
-def test_leftovers_stay_until_the_tail_was_delivered(regions) -> None:
-    with pytest.raises(WarrenError, match="east was lost, and its unreplicated messages"):
-        refuse_undelivered(PROMOTED, "east", Path(), quiet)
-    for _ in range(2):
-        ReplayTarget(PROMOTED, "east", "west", Path()).record_unreplicated_delivered()
-    refuse_undelivered(PROMOTED, "east", Path(), quiet)
-    assert [one.tail for one in list_entries()] == [True]
-
-
-def test_a_running_planned_change_blocks_leftovers_and_the_next_change(regions) -> None:
+def test_a_running_planned_change_blocks_the_next_change(regions) -> None:
     regions["west"].promotions = [{**RUNNING, "kind": "planned"}]
     running = "west has not delivered all unacknowledged messages of east yet"
-    with pytest.raises(WarrenError, match=running):
-        refuse_undelivered(PROMOTED, "east", Path(), quiet)
     assert any(
         running in text for text in Switchover(PROMOTED, "east", Path()).run_preflight().reasons
     )
@@ -110,25 +91,14 @@ def test_status_asks_for_no_command_while_the_agents_work() -> None:
     assert describe_gaps(entries, 3) == []
 
 
-def test_failover_joins_the_agents_replay_and_starts_no_second_one(regions) -> None:
+def test_failover_joins_the_agents_restore(regions) -> None:
     regions["west"].promotions = [RUNNING]
     operation = Failover(PROMOTED, "west", "east", Path())
     assert operation.has_unfinished_run()
-    operation.plan(operation.run_preflight(), 1500, order=False).run(quiet, quiet)
-    assert json.loads(regions["west"].parameters["warren_replay_east"])["id"] == RUNNING["id"]
+    operation.plan(operation.run_preflight(), order=False).run(quiet)
+    assert json.loads(regions["west"].parameters["warren_promotion_request"])["id"] == RUNNING["id"]
     (made,) = list_entries()
     assert (made.identity, made.agent, bool(made.ended)) == (RUNNING["id"], "", True)
-
-
-def test_a_second_failover_learns_from_an_observer_what_the_lost_region_was_given(regions) -> None:
-    regions["north"].promotions = [OBSERVED]
-    entries = read_history(with_north(PROMOTED), ["east", "west"], Path()).entries
-    (given,) = list_received_replays(entries, "west")
-    assert (given.source, given.until, given.watermarks) == (
-        "east",
-        None,
-        {"shop/orders.work": 80_000},
-    )
 
 
 @pytest.mark.parametrize(
@@ -141,3 +111,22 @@ def test_a_second_failover_learns_from_an_observer_what_the_lost_region_was_give
 def test_an_election_whose_winner_is_silent_is_not_called_an_up(known, cause) -> None:
     text = format_history(read_records("east", {"promotions": [OBSERVED | known]}))
     assert f"epoch 2  {cause}  seen by the agents of east" in text
+
+
+def test_a_stored_replay_is_still_in_the_history() -> None:
+    marks = {"east": {"shop/orders.work": 80_000}}
+    stored = BEGUN | {"began": 100_000, "ordered": 100_000, "ended": 101_000, "clock": 101_000}
+    stored |= {"state": "done", "delivered": 200, "lacking": [], "marks": marks}
+    (entry,) = read_records("west", {"promotions": [stored]})
+    assert (entry.replayed, entry.given, entry.clock) == (200, marks, 101_000)
+    text = format_history([entry])
+    assert "replayed: 200 messages replayed" in text
+    assert "delivered 200 messages from its copies" in text
+
+
+def test_a_promotion_without_a_replica_claims_no_delivery() -> None:
+    lacking = ["no messages of east are replicated to this region"]
+    record = BEGUN | {"began": 1, "ended": 1, "state": "done", "delivered": 0, "lacking": lacking}
+    (entry,) = read_records("west", {"promotions": [record]})
+    assert entry.outcome == f"west replaced east: {lacking[0]}."
+    assert [step.name for step in entry.steps] == ["epoch"]

@@ -6,23 +6,20 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.warren.recover.estate import BOTH, with_north
+from tests.unit.warren.recover.estate import KNOWN, with_north
 from tests.unit.warren.recover.places import Place, answering, killed, quiet, steps_of
-from tests.unit.warren.recover.queues import faked
 from warren.errors import WarrenError
-from warren.legacy.copies.received import HeldMessages
 from warren.recover.promotion.failback import Failback
 from warren.recover.promotion.failover import Failover
 from warren.recover.promotion.switchover import Switchover
 from warren.recover.promotion.text import format_failover_plan, format_switchover_plan
 
-NORTH = with_north(BOTH)
+NORTH = with_north(KNOWN)
 
 
 @pytest.fixture
 def places(monkeypatch: pytest.MonkeyPatch) -> dict[str, Place]:
     """All of them are open at epoch 1."""
-    faked(monkeypatch)
     found = answering(monkeypatch, "east", "west", "north")
     _set_roles(found, 1)
     return found
@@ -34,34 +31,24 @@ def _set_roles(places: dict[str, Place], epoch: int, **taken: str) -> None:
 
 
 def test_failover_takes_over_a_lost_regions_traffic(places: dict[str, Place]) -> None:
-    operation = Failover(BOTH, "west", "east", Path())
+    operation = Failover(KNOWN, "west", "east", Path())
     before = operation.run_preflight()
     assert (before.epoch, before.done, before.taken) == (2, False, {"east": "west"})
-    text = format_failover_plan(operation.plan(before, 2000, order=False))
+    text = format_failover_plan(operation.plan(before, order=False))
     assert "west takes over the traffic of east at epoch 2" in text
     said: list[str] = []
-    result = operation.plan(before, 2000, order=False).run(said.append, quiet)
+    result = operation.plan(before, order=False).run(said.append)
     west = places["west"]
     assert west.parameters["warren_role"] == {"epoch": 2, "taken": {"east": "west"}}
-    assert steps_of(west) == ["epoch", "replay ordered", "open", "serves", "replayed"]
+    assert steps_of(west) == ["epoch", "open", "serves", "restored"]
     assert said[0] == "1. epoch: west has taken over the traffic of east at epoch 2"
-    assert result.delivery.messages == 7
-    again = Failover(BOTH, "west", "east", Path())
+    assert result.restored == 7
+    again = Failover(KNOWN, "west", "east", Path())
     assert (
         again.run_preflight().done,
         again.run_preflight().epoch,
         again.has_unfinished_run(),
     ) == (True, 2, False)
-
-
-def test_an_open_regions_messages_do_not_count_as_duplicates(
-    places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    there = [HeldMessages("shop/work", 3, 0)]
-    monkeypatch.setattr("warren.legacy.copies.preflight.list_held_messages", lambda *_: there)
-    assert Failover(BOTH, "west", "east", Path()).run_preflight().holds == []
-    _set_roles(places, 2, west="east")
-    assert Failover(BOTH, "west", "east", Path()).run_preflight().holds == there, "it was closed"
 
 
 def test_a_closed_region_cannot_take_over_traffic(places: dict[str, Place]) -> None:
@@ -86,50 +73,46 @@ def test_failover_inherits_the_traffic_that_the_lost_region_took_over(
         "east": "west",
     }
     _set_roles(places, 2, west="east")
-    assert Failover(BOTH, "west", "east", Path()).run_preflight().taken == {"east": "west"}
+    assert Failover(KNOWN, "west", "east", Path()).run_preflight().taken == {"east": "west"}
 
 
 def test_failback_returns_the_regions_traffic(places: dict[str, Place]) -> None:
     _set_roles(places, 2, east="west", north="west")
-    places["east"].outbound_depths = [4, 0]
-    operation = Failback(BOTH, "east", Path())
+    operation = Failback(KNOWN, "east", Path())
     before = operation.run_preflight()
     assert (before.source, before.epoch, before.done, before.reasons) == ("west", 3, False, [])
-    text = format_switchover_plan(operation.plan(before, 100))
+    text = format_switchover_plan(operation.plan(before))
     assert "east gets its own traffic back from west at epoch 3" in text
-    assert "shop/work of east holds 3 unacknowledged messages" in text
     assert "west, which closes" not in text
     said: list[str] = []
-    result = operation.plan(before, 100).run(said.append, quiet)
+    result = operation.plan(before).run(said.append)
     assert places["east"].parameters["warren_role"] == {"epoch": 3, "taken": {"north": "west"}}
-    assert places["west"].puts == ["warren_replay_east"], "it goes on as it is"
+    assert places["west"].puts == [], "it goes on as it is"
     assert steps_of(places["east"]) == [
-        "tail carried",
-        "tail replayed",
-        "returned set aside",
+        "handed over",
         "epoch",
         "open",
         "serves",
     ]
     assert not result.journal_errors
-    assert Failback(BOTH, "east", Path()).run_preflight().done
+    assert Failback(KNOWN, "east", Path()).run_preflight().done
 
 
-@pytest.mark.parametrize("broken", ["tail replayed", "returned set aside", "epoch", "open"])
+@pytest.mark.parametrize("broken", ["handed over", "epoch", "open"])
 def test_an_interrupted_return_of_traffic_is_resumed(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch, broken: str
 ) -> None:
     _set_roles(places, 2, east="west")
-    operation = Failback(BOTH, "east", Path())
+    operation = Failback(KNOWN, "east", Path())
     killed(
         monkeypatch,
         broken,
-        lambda say: operation.plan(operation.run_preflight(), 100).run(say, quiet),
+        lambda say: operation.plan(operation.run_preflight()).run(say),
     )
-    again = Failback(BOTH, "east", Path())
+    again = Failback(KNOWN, "east", Path())
     before = again.run_preflight()
     assert again.has_unfinished_run(before)
-    assert again.plan(before, 100).run(quiet, quiet).resumed
+    assert again.plan(before).run(quiet).resumed
     assert places["east"].puts.count("warren_role") == 1
     assert places["east"].parameters["warren_role"] == {"epoch": 3, "taken": {}}
 
@@ -138,12 +121,24 @@ def test_failback_needs_the_region_that_serves_the_traffic(places: dict[str, Pla
     _set_roles(places, 2, east="west")
     places["west"].answers = False
     with pytest.raises(WarrenError, match="west has taken over the traffic of east") as told:
-        Failback(BOTH, "east", Path()).run_preflight()
+        Failback(KNOWN, "east", Path()).run_preflight()
     assert "warren failover --to east --lost west" in told.value.remedy
 
 
 def test_switchover_is_refused_without_a_primary(places: dict[str, Place]) -> None:
     del places
     with pytest.raises(WarrenError, match="has no primary to change") as told:
-        Switchover(BOTH, "east", Path()).run_preflight()
+        Switchover(KNOWN, "east", Path()).run_preflight()
     assert "warren failover --to east --lost REGION" in told.value.remedy
+
+
+def test_the_summary_of_a_failback_names_the_start_of_the_incident(
+    places: dict[str, Place],
+) -> None:
+    failover = Failover(KNOWN, "west", "east", Path())
+    failover.plan(failover.run_preflight(), order=False).run(quiet)
+    places["east"].parameters["warren_role"] = places["west"].parameters["warren_role"]
+    failback = Failback(KNOWN, "east", Path())
+    summary = failback.plan(failback.run_preflight()).run(quiet).summary
+    assert summary.startswith("east serves its own traffic again since 20")
+    assert " (counted since east was replaced, " in summary

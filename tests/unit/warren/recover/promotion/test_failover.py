@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.unit.warren.recover.estate import KNOWN, with_north
-from tests.unit.warren.recover.places import Place, answering, journal, killed, quiet, steps_of
+from tests.unit.warren.recover.places import Place, answering, journal, killed, steps_of
 from warren.clients.stack import region
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
@@ -21,7 +21,7 @@ from warren.recover.promotion.preflight import FailoverPreflight
 from warren.recover.promotion.text import format_failover_plan, format_failover_result
 
 THREE = with_north(KNOWN)
-STEPS = ["epoch", "replay ordered", "open", "serves", "replayed"]
+STEPS = ["epoch", "open", "serves", "restored"]
 
 
 @pytest.fixture
@@ -38,94 +38,63 @@ def _run(
     failover: Failover, before: FailoverPreflight, *, order: bool = False
 ) -> tuple[FailoverResult, list[str]]:
     said: list[str] = []
-    return failover.plan(before, 2000, order=order).run(said.append, quiet), said
+    return failover.plan(before, order=order).run(said.append), said
 
 
 def _format_plan(before: FailoverPreflight, *, order: bool = False) -> str:
-    return format_failover_plan(_failover().plan(before, 2000, order=order))
+    return format_failover_plan(_failover().plan(before, order=order))
 
 
 def test_the_preflight_reports_the_plan_and_changes_nothing(places: dict[str, Place]) -> None:
     places["west"].heard = True
     before = _failover().run_preflight()
-    assert (before.epoch, before.done, before.heard, before.behind_seconds) == (2, False, True, 4.0)
-    assert [item.name for item in before.queues] == ["shop/audit", "shop/work"]
+    assert (before.epoch, before.done, before.heard) == (2, False, True)
     text = _format_plan(before)
     assert "west becomes primary at epoch 2 instead of east, which is not contacted" in text
-    assert "messages that east confirmed after 00:01:35 UTC: its copies are 4.0 s behind" in text
-    assert "shop/work: the last 12.0 s" in text
+    assert "messages that east confirmed after 00:01:40 UTC: its replica is 0.4 s behind" in text
+    assert "acknowledged in its last 0.6 s" in text
     assert "CAUTION: west still receives heartbeats from east" in text
     assert places["west"].puts == [], "looking changes nothing"
 
 
-def test_the_estimated_loss_does_not_grow_after_the_last_heartbeat(
-    places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Copies end at 95 s, the last role was told at 96 s, and the watermark is of 90 s."""
-    state = places["west"].state
-    told = state | {"told": {"east": 96_000}, "now": 160_000}
-    told["links"] = [{"link": "east.west:shop:copy", "lag_seconds": 64.0}]
-    monkeypatch.setattr(Place, "state", told)
+def test_the_estimated_loss_is_that_of_the_last_heartbeat(places: dict[str, Place]) -> None:
+    places["west"].replica |= {"behind_seconds": 1.0, "silent_seconds": 63.0}
     before = _failover().run_preflight()
-    assert (before.behind_seconds, before.silent_seconds) == (1.0, 63.0)
+    document = before.to_json()
+    assert (document["behind_seconds"], document["silent_seconds"]) == (1.0, 63.0)
     text = _format_plan(before)
-    assert "after 00:01:35 UTC: its copies were 1.0 s behind at its last heartbeat" in text
-    assert "shop/work: the last 9.0 s before the last heartbeat" in text
+    assert "after 00:01:40 UTC: its replica was 1.0 s behind at its last heartbeat" in text
 
 
-def test_the_epoch_is_raised_the_copies_replayed_and_the_region_opens(
+def test_the_epoch_is_raised_the_replica_restored_and_the_region_opens(
     places: dict[str, Place],
 ) -> None:
     failover, west = _failover(), places["west"]
-    west.short_ms = 12_300
+    west.record["lacking"] = ["queue shop/work had no leader"]
     result, said = _run(failover, failover.run_preflight())
     assert west.parameters["warren_role"] == {"epoch": 2, "primary": "west"}
-    assert west.puts == ["warren_promotion_request", "warren_role", "warren_replay_east"], (
+    assert west.puts == ["warren_promotion_request", "warren_role"], (
         "it needs nobody to vouch for it"
     )
-    assert json.loads(west.parameters["warren_replay_east"])["margin_ms"] == 2000
+    request = json.loads(west.parameters["warren_promotion_request"])
+    assert request["margin_ms"] > 0, "the agents of 0.11.0 ignore a request without it"
     assert steps_of(west) == STEPS
     assert said[0] == "1. epoch: west is primary at epoch 2"
     told = result.to_json()
     assert json.loads(json.dumps(told)) == told
-    assert (told["replayed"], told["resumed"], told["earlier"]) == (7, False, {})
+    assert (told["replayed"], told["resumed"]) == (7, False)
     assert told["roles"]["west"]["open"] is True
     assert told["open_seconds"] == round(result.seconds, 2)
-    text = format_failover_result(result)
-    assert "replayed into shop/work: 7" in text
-    short = "shop/work lacks 12.3 s of messages, since the copy of orders starts too late"
-    assert f"INCOMPLETE: {short}" in text
+    text = format_failover_result(result, "west", "east")
     assert "failback --to east" in text
-    assert "replay --of east --region west" in text
+    assert result.summary.startswith("Messages may be missing, since queue shop/work had no leader")
 
 
-def test_a_clock_that_is_ahead_widens_the_replay_margin(
-    places: dict[str, Place],
-) -> None:
-    assert _failover().run_preflight().clock_ahead_seconds == 0
-    places["west"].clocks = {"east": 5.0}
-    failover = _failover()
-    before = failover.run_preflight()
-    text = _format_plan(before)
-    assert "CAUTION: the clock of east is 5.0 s ahead of that of west" in text
-    assert "shop/work: the last 17.0 s" in text
-    _run(failover, before)
-    assert json.loads(places["west"].parameters["warren_replay_east"])["margin_ms"] == 7000
-
-
-def test_with_order_the_replay_ends_before_the_region_opens(places: dict[str, Place]) -> None:
-    """The copies end 4 s ago, and the oldest watermark is of 10 s ago; 2 s are the margin."""
-    price = "With --order nobody can publish until the replay has finished: "
-    text = _format_plan(_failover().run_preflight(), order=True)
-    assert f"{price}how long that takes is unknown" in text, "no watermark of audit is known"
-    places["west"].marked = ["work", "audit"]
-    failover = _failover()
-    before = failover.run_preflight()
-    assert f"{price}at most 8 s" in _format_plan(before, order=True)
+def test_with_order_the_plan_says_that_nobody_can_publish(places: dict[str, Place]) -> None:
+    del places
+    price, before = "With --order nobody can publish", _failover().run_preflight()
+    assert price in _format_plan(before, order=True)
     assert price not in _format_plan(before)
-    _run(failover, before, order=True)
-    assert places["west"].puts == ["warren_promotion_request", "warren_replay_east", "warren_role"]
-    assert steps_of(places["west"]) == ["replay ordered", "replayed", "epoch", "open", "serves"]
 
 
 @pytest.mark.parametrize("broken", STEPS[:-1])
@@ -134,9 +103,7 @@ def test_a_failover_killed_after_any_step_is_resumed(
 ) -> None:
     failover = _failover()
     before = failover.run_preflight()
-    killed(
-        monkeypatch, broken, lambda say: failover.plan(before, 2000, order=False).run(say, quiet)
-    )
+    killed(monkeypatch, broken, lambda say: failover.plan(before, order=False).run(say))
     again = _failover()
     assert again.has_unfinished_run()
     before = again.run_preflight()
@@ -146,7 +113,6 @@ def test_a_failover_killed_after_any_step_is_resumed(
     assert places["west"].puts == [
         "warren_promotion_request",
         "warren_role",
-        "warren_replay_east",
     ], "nothing is done twice"
     assert not _failover().has_unfinished_run()
     assert len(journal(places["west"]).read_entries()) == 1
@@ -180,7 +146,7 @@ def test_a_region_whose_brokers_all_restarted_is_allowed_to_open(places: dict[st
     failover = _failover()
     _, said = _run(failover, failover.run_preflight())
     assert west.parameters["warren_promoted"] == {"epoch": 2, "boot": "first"}
-    assert "though its brokers restarted since the last heartbeat of the others" in said[2]
+    assert "though its brokers restarted since the last heartbeat of the others" in said[1]
 
 
 @pytest.mark.parametrize("step", STEPS)
@@ -191,7 +157,7 @@ def test_failover_ends_with_an_open_region_that_restarted_after_any_step(places,
         if f". {step_title(step)}: " in line:
             west.boot, west.settled = "second", False
 
-    failover.plan(failover.run_preflight(), 1500, order=False).run(restart_after_step, quiet)
+    failover.plan(failover.run_preflight(), order=False).run(restart_after_step)
     assert west.parameters["warren_promoted"] == {"epoch": 2, "boot": "second"}
     assert west.state["role"]["open"]
     assert steps_of(west) == STEPS
@@ -205,7 +171,7 @@ def test_a_failover_whose_region_does_not_reopen_fails_and_can_be_resumed(places
         west.opens &= ". serves: " not in line
 
     with pytest.raises(WarrenError, match="west is still closed"):
-        failover.plan(failover.run_preflight(), 1500, order=False).run(close_after_serving, quiet)
+        failover.plan(failover.run_preflight(), order=False).run(close_after_serving)
     assert failover.has_unfinished_run()
     west.opens = True
     result, _ = _run(failover, failover.run_preflight())
@@ -224,16 +190,19 @@ def test_briefly_silent_region_is_retried(
 ) -> None:
     """At first, as its agent may just be starting; and in the middle, as packets may be lost."""
     retries = "Cannot access west: no answer; retrying for 60 s"
-    places["west"].silent = 3
+    silence = [None] * region.AGENT_ATTEMPTS
+    monkeypatch.setattr(
+        region.agent, "fetch_state", lambda *_: silence.pop() if silence else places["west"].state
+    )
     said: list[str] = []
     failover = region.retry_while_silent(_failover, said.append)
     before = region.retry_while_silent(failover.run_preflight, said.append)
-    assert (before.epoch, said) == (2, [retries])
+    assert (before.epoch, said) == (2, ["The agents of west do not answer; retrying for 60 s"])
     places["west"].silent = 6
     result, said = _run(failover, before)
     assert said[0] == retries
     assert said.count(retries) == 1
-    assert result.delivery.messages == 7
+    assert result.restored == 7
     assert steps_of(places["west"]) == STEPS
     monkeypatch.setattr(region, "SILENT_SECONDS", 0)
     places["west"].silent = 10_000
@@ -257,8 +226,7 @@ def test_a_silent_third_region_does_not_block(places: dict[str, Place]) -> None:
     before = failover.run_preflight()
     told = json.loads(json.dumps(before.to_json()))
     assert told["silent"] == ["north: north is silent."]
-    assert (told["epoch"], told["behind_seconds"], told["clock_ahead_seconds"]) == (2, 4.0, 0.0)
-    assert [item["queue"] for item in told["queues"]] == ["audit", "work"]
+    assert (told["epoch"], told["behind_seconds"]) == (2, 0.4)
     assert "Does not answer, and is not needed: north" in _format_plan(before, order=True)
     _run(failover, before)
     assert places["west"].parameters["warren_role"]["primary"] == "west"
@@ -275,7 +243,7 @@ def test_failover_without_fencing_is_refused(places: dict[str, Place]) -> None:
     places["west"].fenced = False
     with pytest.raises(WarrenError, match="Fencing is inactive in west") as told:
         _failover().run_preflight()
-    assert "replay --of east --region west" in told.value.remedy
+    assert "its agent has just started" in told.value.remedy
 
 
 def test_failover_from_a_lost_standby_is_refused(places: dict[str, Place]) -> None:
@@ -289,7 +257,7 @@ def test_a_region_without_the_lost_ones_messages_is_not_promoted(monkeypatch) ->
     east = answering(monkeypatch, "east")["east"]
     east.parameters["warren_role"] = {"epoch": 2, "primary": "west"}
     with pytest.raises(WarrenError, match="east keeps no messages of west"):
-        Failover(KNOWN, "east", "west", Path()).run_preflight()
+        Failover(replace(KNOWN, links=KNOWN.links[:1]), "east", "west", Path()).run_preflight()
 
 
 @pytest.mark.parametrize(

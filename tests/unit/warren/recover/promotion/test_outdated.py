@@ -6,10 +6,8 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
-from tests.unit.warren.recover.estate import BOTH, KNOWN
+from tests.unit.warren.recover.estate import KNOWN
 from tests.unit.warren.recover.places import Place, answering
-from tests.unit.warren.recover.queues import faked
-from tests.unit.warren.recover.replicating import REPLICATED, Replicating
 from warren.cli import failover as command
 from warren.cli.app import app
 from warren.recover.detection.revisions import is_outdated
@@ -45,9 +43,9 @@ def report_revisions(monkeypatch, **revisions) -> None:
         "ahead",
         "alike",
         "a link",
-        "not upgraded",
-        "upgraded first",
-        "0.6.0",
+        "no record yet",
+        "the only record",
+        "no records",
         "behind, with a fast clock",
         "ahead, with a slow clock",
     ],
@@ -57,35 +55,32 @@ def test_a_region_is_outdated_only_if_it_lacks_a_later_change(west, east, expect
     assert is_outdated("west", "east", states) is expected
 
 
-@pytest.mark.parametrize("outputs", [REPLICATED, KNOWN], ids=["replica", "copies"])
-def test_an_outdated_standby_blocks_a_switchover(monkeypatch, outputs):
-    faked(monkeypatch)
-    answering(monkeypatch, "east", "west", make=Replicating)
+def test_an_outdated_standby_blocks_a_switchover(monkeypatch):
+    answering(monkeypatch, "east", "west")
     report_revisions(monkeypatch, west=OLD, east=NEW)
-    reasons = Switchover(outputs, "west", Path()).run_preflight().reasons
+    reasons = Switchover(KNOWN, "west", Path()).run_preflight().reasons
     assert [reason for reason in reasons if LACKS in reason and "run warren up" in reason]
 
 
 def test_a_failback_to_an_outdated_region_names_dr_lost(monkeypatch):
-    answering(monkeypatch, "east", "west", make=Replicating)
+    answering(monkeypatch, "east", "west")
     report_revisions(monkeypatch, west=OLD, east=NEW)
-    outputs = replace(REPLICATED, lost=["west"])
+    outputs = replace(KNOWN, lost=["west"])
     (reason,) = Failback(outputs, "west", Path()).run_preflight().reasons
     assert "take west out of dr.lost, and run warren up" in reason
 
 
 def test_an_outdated_region_does_not_get_its_traffic_back(monkeypatch):
-    faked(monkeypatch)
     for place in answering(monkeypatch, "east", "west").values():
         place.parameters["warren_role"] = {"epoch": 2, "taken": {"west": "east"}}
     report_revisions(monkeypatch, west=OLD, east=NEW)
-    assert LACKS in Failback(BOTH, "west", Path()).run_preflight().reasons[0]
+    assert LACKS in Failback(KNOWN, "west", Path()).run_preflight().reasons[0]
 
 
 def test_a_failover_to_an_outdated_standby_needs_force(monkeypatch, tmp_path):
-    west = answering(monkeypatch, "west", make=Replicating)["west"]
+    west = answering(monkeypatch, "west")["west"]
     west.replica["outdated"] = True
-    monkeypatch.setattr(command, "load_outputs", lambda *_: REPLICATED)
+    monkeypatch.setattr(command, "load_outputs", lambda *_: KNOWN)
     arguments = ["failover", "--to", "west", "--lost", "east", "--yes", "--break-glass", "west"]
     refused = CliRunner().invoke(app, [*arguments, "--cwd", str(tmp_path)])
     assert LACKS in str(refused.exception)
@@ -97,10 +92,10 @@ def test_a_failover_to_an_outdated_standby_needs_force(monkeypatch, tmp_path):
 
 
 def test_a_restarted_primary_that_is_outdated_is_reopened_only_by_force(monkeypatch, tmp_path):
-    west = answering(monkeypatch, "west", make=Replicating)["west"]
+    west = answering(monkeypatch, "west")["west"]
     west.replica["outdated"], west.settled = True, False
     west.parameters["warren_role"] = {"epoch": 3, "primary": "west"}
-    monkeypatch.setattr(command, "load_outputs", lambda *_: REPLICATED)
+    monkeypatch.setattr(command, "load_outputs", lambda *_: KNOWN)
     arguments = ["failover", "--to", "west", "--lost", "east", "--yes", "--break-glass", "west"]
     refused = CliRunner().invoke(app, [*arguments, "--cwd", str(tmp_path)])
     assert (LACKS in str(refused.exception), west.puts) == (True, [])

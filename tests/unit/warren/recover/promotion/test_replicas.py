@@ -1,29 +1,23 @@
-"""Promotions from a replica: the commands order nothing, and say only what the regions have counted."""
+"""Promotions from a replica: the commands say only what the regions have counted."""
 
 import json
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from tests.support.words import COPY_WORDS
 from tests.unit.warren.recover.estate import KNOWN
-from tests.unit.warren.recover.places import answering, killed, quiet, steps_of
-from tests.unit.warren.recover.replicating import LINKS, REPLICATED, Replicating
+from tests.unit.warren.recover.places import Place, answering, killed, quiet, steps_of
 from warren.errors import WarrenError
 from warren.observe.status.links import assess_link
 from warren.observe.status.unprotected import describe_inventories
+from warren.recover.decision.readiness import assess_readiness
 from warren.recover.detection.replicas import describe_notices
-from warren.recover.detection.unprotected import UnprotectedQueue
 from warren.recover.promotion import handover
-from warren.recover.promotion.delivery_method import assess_readiness
 from warren.recover.promotion.failover import Failover
 from warren.recover.promotion.switchover import Switchover
 from warren.recover.promotion.text import (
     format_failover_plan,
-    format_failover_result,
     format_switchover_plan,
-    format_switchover_result,
 )
 
 
@@ -31,27 +25,26 @@ from warren.recover.promotion.text import (
 def places(monkeypatch):
     for name in ("POLL_SECONDS", "STALLED_SECONDS", "UNCOUNTED_SECONDS"):
         monkeypatch.setattr(handover, name, 0)
-    return answering(monkeypatch, "east", "west", make=Replicating)
+    return answering(monkeypatch, "east", "west")
 
 
-def fail_over(say=quiet, known=REPLICATED, *, order=False):
-    operation = Failover(known, "west", "east", Path())
-    return operation.plan(operation.run_preflight(), 1500, order=order).run(say, quiet)
+def fail_over(say=quiet, *, order=False):
+    operation = Failover(KNOWN, "west", "east", Path())
+    return operation.plan(operation.run_preflight(), order=order).run(say)
 
 
 def switch_over(say=quiet, *, force=False):
-    operation = Switchover(REPLICATED, "west", Path())
-    return operation.plan(operation.run_preflight(), 100, force=force).run(say, quiet)
+    operation = Switchover(KNOWN, "west", Path())
+    return operation.plan(operation.run_preflight(), force=force).run(say)
 
 
-def test_a_failover_raises_the_epoch_and_orders_no_replay(places):
-    operation = Failover(REPLICATED, "west", "east", Path())
-    text = format_failover_plan(operation.plan(operation.run_preflight(), 0, order=False))
+def test_a_failover_raises_the_epoch_and_waits_for_the_restore(places):
+    operation = Failover(KNOWN, "west", "east", Path())
+    text = format_failover_plan(operation.plan(operation.run_preflight(), order=False))
     assert "7 unacknowledged messages of east" in text
     assert "acknowledged in its last 0.6 s" in text
-    assert "replay" not in text
     result = fail_over()
-    assert (result.delivery.messages, steps_of(places["west"])) == (
+    assert (result.restored, steps_of(places["west"])) == (
         7,
         ["epoch", "open", "serves", "restored"],
     )
@@ -62,9 +55,9 @@ def test_a_failover_raises_the_epoch_and_orders_no_replay(places):
 @pytest.mark.parametrize("promote", [fail_over, lambda: switch_over(force=True)])
 def test_the_last_line_names_streams_whose_entries_are_not_replicated(places, promote):
     places["west"].replica["errors"] = {"streams": "shop/bytes"}
-    switchover = Switchover(REPLICATED, "west", Path())
+    switchover = Switchover(KNOWN, "west", Path())
     assert "Lost: nothing" not in format_switchover_plan(
-        switchover.plan(switchover.run_preflight(), 0)
+        switchover.plan(switchover.run_preflight())
     )
     assert promote().summary.startswith(
         "Messages may be missing, since streams of east have entries that can't be replicated (shop/bytes)"
@@ -94,20 +87,7 @@ def test_a_restore_that_is_stuck_names_its_queue(places):
         fail_over()
 
 
-def test_copies_serve_until_the_replica_has_been_complete(places):
-    places["west"].replica["complete_until"] = None
-    both = replace(KNOWN, links=[*KNOWN.links, *LINKS])
-    ready = assess_readiness("west", "east", both.links, {"west": places["west"].state})
-    assert "its replica of east is not complete yet" in ready.reasons[-1]
-    assert "an unknown number of unprotected messages" in fail_over(known=both).summary
-    assert "replayed" in steps_of(places["west"])
-
-
-def test_a_switchover_quarantines_nothing_and_counts_what_is_left(places):
-    operation = Switchover(REPLICATED, "west", Path())
-    assert "quarantine" not in format_switchover_plan(
-        operation.plan(operation.run_preflight(), 100)
-    )
+def test_a_switchover_counts_what_is_left(places):
     assert switch_over().summary.startswith("0 messages lost; 7 unacknowledged messages restored")
     steps = ["handed over", "epoch", "closed", "open", "serves", "restored", "released"]
     assert steps_of(places["west"]) == steps
@@ -115,13 +95,13 @@ def test_a_switchover_quarantines_nothing_and_counts_what_is_left(places):
 
 def test_a_resumed_switchover_plans_only_the_steps_that_it_runs(places, monkeypatch):
     def plan():
-        switchover = Switchover(REPLICATED, "west", Path())
-        return switchover.plan(switchover.run_preflight(), 100)
+        switchover = Switchover(KNOWN, "west", Path())
+        return switchover.plan(switchover.run_preflight())
 
-    killed(monkeypatch, "open", lambda say: plan().run(say, quiet))
+    killed(monkeypatch, "open", lambda say: plan().run(say))
     resumed, printed = plan(), []
     assert "handed its own messages over" not in format_switchover_plan(resumed)
-    assert resumed.run(printed.append, quiet).resumed
+    assert resumed.run(printed.append).resumed
     assert [line.split(":")[0] for line in printed if line[0].isdigit()] == [
         f"{number}. {step.name}" for number, step in enumerate(resumed.steps, 1)
     ]
@@ -146,12 +126,12 @@ def test_a_switchover_does_not_say_0_lost_if_the_old_primary_cannot_be_counted(p
     ],
 )
 def test_standby_is_ready_only_with_a_complete_replica(changed, state, said):
-    west = Replicating("west")
+    west = Place("west")
     west.replica |= changed
     states = {"west": west.state}
     ready, link = (
-        assess_readiness("west", "east", LINKS, states),
-        assess_link(LINKS[0], {}, {}, states=states),
+        assess_readiness("west", "east", KNOWN.links, states),
+        assess_link(KNOWN.links[0], {}, {}, states=states),
     )
     assert (ready.ready, link.state) == (said is None, state)
     assert said is None or (said in ready.reasons[0] and said in link.problems[0])
@@ -159,7 +139,7 @@ def test_standby_is_ready_only_with_a_complete_replica(changed, state, said):
 
 def test_up_does_not_wait_for_stream_entries_that_are_never_replicated(places):
     places["west"].replica["errors"] = {"streams": "shop/readings"}
-    status = assess_link(LINKS[0], {}, {}, states={"west": places["west"].state})
+    status = assess_link(KNOWN.links[0], {}, {}, states={"west": places["west"].state})
     (problem,) = status.problems
     assert "can't be replicated: shop/readings" in problem
     assert status.lasting == [problem]
@@ -219,54 +199,24 @@ def test_drops_from_before_a_promotion_are_not_counted_again(places):
     ],
 )
 def test_a_notice_says_only_what_was_counted(notice, said):
-    west, empty = Replicating("west"), {"count": 0, "definitions": 0, "queue": "v/q", "time": 1000}
+    west, empty = Place("west"), {"count": 0, "definitions": 0, "queue": "v/q", "time": 1000}
     west.replica["notices"] = [empty | notice, empty | {"kind": "of a later release"}]
-    (sentence,) = describe_notices(LINKS, {"west": west.state}, {"west": 500})
+    (sentence,) = describe_notices(KNOWN.links, {"west": west.state}, {"west": 500})
     assert sentence.endswith(said)
     assert "switchover" not in "".join(
-        describe_notices(LINKS, {"west": west.state}, {"west": 1500})
+        describe_notices(KNOWN.links, {"west": west.state}, {"west": 1500})
     )
 
 
-def test_a_failover_from_a_replica_says_nothing_of_copies(places):
-    failover, said = Failover(REPLICATED, "west", "east", Path()), []
-    procedure = failover.plan(failover.run_preflight(), 1500, order=True)
-    result = procedure.run(said.append, said.append)
-    said += [
-        format_failover_plan(procedure),
-        format_failover_result(result),
-        result.summary,
-        procedure.describe_done(),
-    ]
-    assert COPY_WORDS.findall(" ".join(said)) == []
-
-
-def test_a_switchover_from_a_replica_says_nothing_of_copies(places):
-    switchover, said = Switchover(REPLICATED, "west", Path()), []
-    preflight = replace(
-        switchover.run_preflight(), unprotected=[UnprotectedQueue("shop/old", "classic", 3)]
-    )
-    procedure = switchover.plan(preflight, 100)
-    result = procedure.run(said.append, said.append)
-    said += [
-        format_switchover_plan(procedure),
-        format_switchover_result(result, "east"),
-        result.summary,
-    ]
-    assert COPY_WORDS.findall(" ".join(said)) == []
-    assert "dr.replicate" not in " ".join(said)
-
-
-def test_status_does_not_advise_the_replication_to_a_stack_that_has_it(places):
+def test_status_names_unprotected_queues_with_the_remedy(places):
     queues = [
         {"vhost": "shop", "queue": name, "reason": "classic", "messages": count, "unexamined": 0}
         for name, count in (("full", 3), ("empty", 0))
     ]
     states = {name: place.state for name, place in places.items()}
     states["east"]["inventory"] = {"west": {"at": 1, "queues": queues, "more": []}}
-    ready = assess_readiness("west", "east", LINKS, states)
+    ready = assess_readiness("west", "east", KNOWN.links, states)
     assert ready is not None
-    said = " ".join([*ready.reasons, *describe_inventories(["east"], [], LINKS, states)])
+    said = " ".join([*ready.reasons, *describe_inventories(["east"], [], KNOWN.links, states)])
     assert "unprotected: shop/full: 3 messages" in said
-    assert COPY_WORDS.findall(said) == []
-    assert "dr.replicate" not in said
+    assert "Drain and delete the classic queues" in said

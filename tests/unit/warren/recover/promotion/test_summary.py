@@ -9,7 +9,6 @@ from dataclasses import replace
 import pytest
 
 from tests.unit.warren.recover.fake_stack import Estate, fake_stack
-from warren.legacy.copies.replay.text import summarize_replay
 from warren.recover.journal.entry import (
     Entry,
     PromotionKind,
@@ -29,7 +28,7 @@ def _make_entry(
     return replace(create_entry(to, lost, 2, kind), ended=ended)
 
 
-def test_counts_of_an_earlier_releases_journal_are_read_from_its_steps() -> None:
+def test_counts_of_a_stored_entry_without_them_are_read_from_its_steps() -> None:
     steps = (
         StepRecord("tail replayed", 1, "2 messages replayed in west"),
         StepRecord("open", 2, "it is open"),
@@ -73,27 +72,24 @@ def test_the_summary_omits_unknown_figures() -> None:
     told = "lost until east is back: messages that it confirmed after 00:01:38 UTC"
     assert describe_temporary_loss("east", 98_600, None) == told
     assert describe_temporary_loss("east", 98_600, 0.7) == f"{told}, at most its last 2 s"
-    assert (
-        summarize_replay("0 messages lost", 0, "so") == "0 messages lost; none delivered again; so."
-    )
 
 
 def test_the_summary_ends_each_command_and_is_in_the_history(fake_stack: Estate) -> None:
-    """Each replay of the fakes delivers seven messages."""
+    """Each promotion of the fakes restores seven messages."""
     fake_stack.regions["east"].lost = True
     over = fake_stack.type("failover --to west --lost east --yes").stdout.splitlines()[-1]
-    assert over.startswith("Lost until east is back: messages that it confirmed after 00:01:38 UTC")
-    assert "; at most 7 delivered again; west is primary since 20" in over
+    assert over.startswith("Lost until east is back: messages that it confirmed after 00:01:40 UTC")
+    assert "; 7 unacknowledged messages restored; west is primary since 20" in over
     fake_stack.regions["east"].lost = False
     back = fake_stack.type("failback --to east --yes").stdout.splitlines()[-1]
-    assert back.startswith("0 messages lost; at most 21 delivered again; east is primary since 20")
-    assert " (counted since east was replaced, 20" in back
+    assert back.startswith(
+        "0 messages lost; 7 unacknowledged messages restored; east is primary since 20"
+    )
     again = fake_stack.type("switchover --to west --yes --json").stdout
     summary = json.loads(again)["summary"]
     assert summary.startswith(
-        "0 messages lost; at most 7 delivered again; west is primary since 20"
+        "0 messages lost; 7 unacknowledged messages restored; west is primary since 20"
     )
-    assert "counted since" not in summary
     shown = fake_stack.type("history").stdout
     for said in (over, back, summary):
         assert said in shown

@@ -69,8 +69,9 @@ def test_without_the_plugin_special_queues_stay_classic(file, name, arguments, _
 
 def test_nothing_is_converted_if_the_topology_prevents_replication(monkeypatch):
     monkeypatch.setattr(standby, "find_replication_obstacles", lambda *_: ["a cause"])
-    monkeypatch.setattr(standby, "choose_dr_settings", lambda *_, **__: {"shape": "none"})
     found = Import("one-lazy-queue.json", "federated-dr.json")
+    assert (list(found.values["regions"]), found.values["dr"]) == (["east"], {"primary": "east"})
+    assert "dr: no standby in west: a cause" in found.report
     assert found.vhosts["shop"]["queues"]["archive"]["type"] == "classic"
     assert "even if they ask for classic" not in found.report + found.text
     assert "write ca unless" in found.report

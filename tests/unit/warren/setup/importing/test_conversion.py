@@ -7,12 +7,9 @@ from contextlib import suppress
 import pytest
 
 from benchmarks.importing import generate_definitions
-from tests.support.cloud_regions import CONTEXT
 from tests.unit.warren.setup.importing.command import FILES
 from tests.unit.warren.setup.importing.conversion import QUEUE, converted
-from warren.components.regions import document_size
 from warren.components.settings.rules.topology import PERMIT
-from warren.components.shared import document_compression as packing
 from warren.errors import WarrenError
 from warren.project import yaml_file, yaml_values
 from warren.setup.importing import files, standby
@@ -21,12 +18,6 @@ from warren.setup.importing.source import ImportSource
 
 ROUTED = {"queues": [QUEUE], "bindings": [{"source": "amq.topic", "destination": "work"}]}
 HTTP_LOGIN = "auth_backends.1 = http\nauth_http.user_path = https://192.0.2.1/user"
-
-
-@pytest.fixture
-def copies(monkeypatch):
-    """The stack's queues can't be replicated."""
-    monkeypatch.setattr(standby, "find_replication_obstacles", lambda *_: ["a cause"])
 
 
 def policy(name, priority, definition, applied="all"):
@@ -77,15 +68,6 @@ def test_unusual_but_valid_definitions_are_imported():
     assert [link.kind for link in settings.links] == ["replication"] * 2
 
 
-def test_an_exchange_that_a_stack_with_copies_cannot_copy_is_reported(copies):
-    exchanges = [{"name": "any", "type": "x-random"}]
-    bindings = [*ROUTED["bindings"], {"source": "any", "destination": "work"}]
-    settings, report = converted(HTTP_LOGIN, queues=[QUEUE], exchanges=exchanges, bindings=bindings)
-    assert [link.kind for link in settings.links] == ["copy"] * 2
-    assert "'any' is an exchange of type x-random" in report
-    assert "dr.fence: off" in report
-
-
 def test_no_default_replaces_what_is_refused_and_all_is_reported():
     settings, report = converted(
         exchanges=[{"name": "last", "type": "x-lvc"}],
@@ -126,15 +108,6 @@ def test_rabbitmq_conf_keys_are_converted_to_their_settings():
     assert settings.topology.users["app"].permissions["/"].read == "^a"
     assert all(key in report for key in ("heartbeat", "cacertfile", "2.authn"))
     assert (settings.dr.fence, settings.dr.replicate) == (True, "queues")
-
-
-@pytest.mark.parametrize(("limit", "shape"), [(20_000, "active-passive"), (1000, "none")])
-def test_copies_are_off_only_if_they_do_not_fit_when_packed(limit, shape, monkeypatch, copies):
-    for module in (standby, document_size, packing):
-        monkeypatch.setattr(module, "MAX_OBJECT_BYTES", limit)
-    settings, _ = converted(HTTP_LOGIN, **generate_definitions(40))
-    assert settings.dr.shape == shape
-    assert document_size.find_oversized_agent_configuration(CONTEXT, settings) is None
 
 
 @pytest.mark.parametrize(

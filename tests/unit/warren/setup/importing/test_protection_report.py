@@ -55,13 +55,12 @@ def test_the_report_gives_the_benchmarks_cost_only_where_queues_are_converted(tm
     assert "queues cost" not in run(*arguments, "--image", "rabbitmq:4.2.5-management")[1]
 
 
-def test_the_report_for_an_old_series_ends_with_the_default_exchange_and_missing_fencing(tmp_path):
+def test_the_report_for_an_old_series_says_that_there_is_no_standby_and_why(tmp_path):
     options = ("--image", "rabbitmq:4.2.5-management", "--dry-run", "--cwd", tmp_path)
     _, text, _ = run(BROUGHT / "dramatiq.json", *REGIONS, *options)
     ending = text.partition("What a failover would protect:\n")[2].strip().splitlines()
-    assert ending[0] == "No queue."
-    assert "fencing is off" in ending[-2]
-    assert "default exchange (as Celery" in ending[-1]
+    assert ending[0].startswith("Nothing: the stack has no standby")
+    assert "broker.version: 4.2 is too old" in ending[-1]
 
 
 def test_the_report_of_one_region_promises_no_failover(tmp_path):

@@ -15,12 +15,6 @@ def test_external_federation_keeps_the_replication_and_follows_the_primary():
     assert (upstream.follows_primary, upstream.regions) == (True, ["east", "west"])
 
 
-def test_a_federated_stack_with_copies_gets_no_replication_unasked():
-    values = Import("federated-dr.json").values
-    values["dr"].pop("replicate", None)
-    assert {link.kind for link in parse(values).links} == {"copy"}
-
-
 def test_a_shovel_from_a_stream_runs_in_the_primary_alone():
     ends = {"src-uri": "amqp://", "src-queue": "log", "dest-uri": "amqp://", "dest-queue": "work"}
     settings, report = converted(
@@ -53,7 +47,8 @@ def test_federation_between_vhosts_leaves_the_standby_its_policy():
     assert "It follows a failover by itself" in report
 
 
-def test_the_cause_of_standby_copies_is_named():
+def test_an_obstacle_gives_a_stack_without_a_standby_and_is_named():
     found = Import("federated-dr.json", target=OLD_SERIES)
-    assert "dr: queues are not replicated: broker.version" in found.report
+    assert (list(found.values["regions"]), parse(found.values).dr.standby) == (["east"], [])
+    assert "dr: no standby in west: broker.version" in found.report
     assert "4.3 or later" in found.protection.splitlines()[-1]

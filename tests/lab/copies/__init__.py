@@ -1,1 +1,0 @@
-"""Standby copies keep working for the stacks that have them."""
