@@ -5,16 +5,15 @@ kubectl would take 0.15 s of CPU time for each call, while all regions start on 
 
 from __future__ import annotations
 
-import http.client
 import json
-import socket
 import ssl
 from collections.abc import Mapping, Sequence
-from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
+
+lazy import urllib3
 
 from warren.lab.network import call_in_namespace
 
@@ -65,19 +64,16 @@ class ApiServer:
             # The certificates of a lab that an earlier release has started lack key identifiers.
             tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
             tls.load_cert_chain(self.pki / "admin.crt", self.pki / "admin.key")
-            plain = call_in_namespace(
-                self.namespace,
-                lambda: socket.create_connection((self.address, PORT), _TIMEOUT_SECONDS),
-            )
-            with closing(http.client.HTTPConnection(self.address, PORT)) as connection:
-                connection.sock = tls.wrap_socket(plain, server_hostname=self.address)
-                headers = {"Content-Type": "application/apply-patch+yaml"} if body else {}
-                connection.request(method, path, json.dumps(body) if body else None, headers)
-                response = connection.getresponse()
-                text = response.read()
-        except OSError, http.client.HTTPException:
+            headers = {"Content-Type": "application/apply-patch+yaml"} if body else {}
+            with urllib3.HTTPSConnectionPool(
+                self.address, PORT, timeout=_TIMEOUT_SECONDS, retries=False, ssl_context=tls
+            ) as pool:
+                answer = call_in_namespace(
+                    self.namespace, lambda: pool.request(method, path, json=body, headers=headers)
+                )
+        except OSError, urllib3.exceptions.HTTPError:
             return None
-        return text if response.status in (http.client.OK, http.client.CREATED) else None
+        return answer.data if answer.status in (200, 201) else None
 
 
 def object_path(item: Mapping[str, Any]) -> str:

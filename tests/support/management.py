@@ -1,10 +1,11 @@
 """RabbitMQ's management API of one broker for tests: real HTTP, answers of the test's choice."""
 
 import base64
-import http.client
 import json
 import threading
 from urllib.parse import urlsplit
+
+import urllib3
 
 from tests.support.loopback import BurstServer, JsonHandler
 from tests.support.patience import PATIENCE
@@ -71,14 +72,13 @@ class Broker:
         """
         owner = self
 
-        class Connection(http.client.HTTPConnection):
-            def putrequest(self, method, url, *arguments, **options):
-                self.timeout = seconds if url.partition("?")[0] in owner.silent else PATIENCE
-                if self.sock:
-                    self.sock.settimeout(self.timeout)
-                super().putrequest(method, url, *arguments, **options)
+        class Pool(urllib3.HTTPConnectionPool):
+            def urlopen(self, method, url, **options):
+                is_silent = url.partition("?")[0] in owner.silent
+                self.timeout = urllib3.Timeout.from_float(seconds if is_silent else PATIENCE)
+                return super().urlopen(method, url, **options)
 
-        return Management(Connection("127.0.0.1", self.port), login)
+        return Management(Pool("127.0.0.1", self.port, retries=False), login)
 
     def close(self) -> None:
         self._end.set()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import difflib
-import sys
 from pathlib import Path
 from typing import Annotated
+lazy import pydoc
 
 import typer
 
@@ -69,16 +69,7 @@ def docs(
         exit_with_error(
             f"There is no page '{page}'.{meant} List all pages: {suggest_command('warren docs')}", 2
         )
-    text = pages[name].read_text("utf-8")
-    if not sys.stdout.isatty():
-        typer.echo(text)
-        return
-    from rich.console import Console
-    from rich.markdown import Markdown
-
-    console = Console()
-    with console.pager(styles=True):
-        console.print(Markdown(text))
+    pydoc.pager(pages[name].read_text("utf-8"))
 
 
 def _read_title(file: Path) -> str:

@@ -5,10 +5,11 @@ The state is optional for callers: all errors count as no answer.
 
 from __future__ import annotations
 
-import http.client
 import json
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, cast
+
+lazy import urllib3
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError
@@ -94,11 +95,12 @@ def fetch_page(
 ) -> tuple[int, bytes]:
     """Returns a page of the agent in one pod: HTTP status and body; status 0 if it does not answer."""
     try:
-        with connect_https(
-            cluster, namespace, pod, PORT, seconds, ca=login.ca, server_name=login.server_name
-        ) as connection:
-            connection.request("GET", path)
-            answer = connection.getresponse()
+        with (
+            connect_https(
+                cluster, namespace, pod, PORT, seconds, ca=login.ca, server_name=login.server_name
+            ) as pool,
+            pool.request("GET", path, preload_content=False) as answer,
+        ):
             return answer.status, answer.read(MAX_BYTES)
-    except ApiError, UnansweredError, OSError, http.client.HTTPException:
+    except ApiError, UnansweredError, OSError, urllib3.exceptions.HTTPError:
         return 0, b""

@@ -9,7 +9,6 @@ from __future__ import annotations
 import base64
 import binascii
 import contextlib
-import ipaddress
 import os
 import shutil
 import ssl
@@ -18,8 +17,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
-from urllib.parse import unquote, urlsplit
-from urllib.request import getproxies, proxy_bypass
+from urllib.parse import urlsplit
 
 import yaml
 
@@ -27,6 +25,7 @@ from warren.clients.tls import create_tls_context
 from warren.components.shared.kubeconfig import is_kubeconfig_content
 from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command, suggest_kubectl
+lazy from warren.clients import pools
 
 _POOL = 64
 """Parallel connections to one server: as many as resources are deployed at a time."""
@@ -162,10 +161,6 @@ def _build_access(
     headers: Callable[[], dict[str, str]],
     shown: tuple[bytes | None, bytes | None],
 ) -> ApiAccess:
-    import urllib3
-
-    from warren.clients.handshakes import extend_handshake_timeout
-
     server = str(cluster["server"]).rstrip("/")
     name, proxy = cluster.get("tls-server-name"), _choose_proxy(cluster, server)
     options: dict[str, Any] = {"maxsize": _POOL}
@@ -178,22 +173,13 @@ def _build_access(
         options["ssl_context"] = tls
         if name:
             options |= {"server_hostname": name, "assert_hostname": name}
-    if proxy:
-        # urllib3 does not read the login from the URL.
-        login = unquote(urlsplit(proxy).netloc.rpartition("@")[0])
-        by = urllib3.make_headers(proxy_basic_auth=login) if login else None
-        pools = urllib3.ProxyManager(proxy, proxy_headers=by, **options)
-    else:
-        pools = urllib3.PoolManager(**options)
-    return ApiAccess(server, extend_handshake_timeout(pools), headers, tls, name or None, proxy)
+    manager = pools.create_pools(proxy, **options)
+    return ApiAccess(server, manager, headers, tls, name or None, proxy)
 
 
 def _choose_proxy(cluster: Mapping[str, Any], server: str) -> str | None:
     """Returns the cluster's own proxy, or the environment's (HTTPS_PROXY, NO_PROXY)."""
-    url, proxies = urlsplit(server), getproxies()
-    found = str(cluster.get("proxy-url") or "")
-    if not found and not _is_proxy_bypassed(url.hostname or "", proxies.get("no", "")):
-        found = proxies.get(url.scheme, "")
+    url, found = urlsplit(server), str(cluster.get("proxy-url") or pools.find_proxy(server))
     if not found:
         return None
     scheme, given, _ = found.partition("://")
@@ -208,19 +194,6 @@ def _choose_proxy(cluster: Mapping[str, Any], server: str) -> str | None:
             exit_code=2,
         )
     return found if given else f"http://{found}"
-
-
-def _is_proxy_bypassed(host: str, exceptions: str) -> bool:
-    """Returns whether NO_PROXY has a host, by its name or its address range, as kubectl reads it."""
-    if proxy_bypass(host):
-        return True
-    with contextlib.suppress(ValueError):
-        address = ipaddress.ip_address(host)
-        for item in exceptions.split(","):
-            with contextlib.suppress(ValueError):
-                if address in ipaddress.ip_network(item.strip(), strict=False):
-                    return True
-    return False
 
 
 def _build_auth_headers(user: Mapping[str, Any], base: Path) -> dict[str, str]:

@@ -6,8 +6,12 @@ import json
 from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import unquote, urlsplit
+
+lazy import websocket
+lazy from urllib3.exceptions import HTTPError, ProtocolError
+lazy from urllib3.util import Timeout
 
 from warren.clients import kubeconfig as kubeconfigs
 from warren.clients.objects import ObjectRef
@@ -16,14 +20,12 @@ from warren.errors import WarrenError
 from warren.project.progress import Progress
 from warren.project.stopping import Stop
 from warren.project.suggestions import suggest_command
-
-if TYPE_CHECKING:
-    import websocket
+lazy from warren.clients import pools
 
 FIELD_MANAGER = "warren"
 
 CONNECT_SECONDS = 5.0
-"""For the connection alone; its TLS handshake has `handshakes.HANDSHAKE_SECONDS`."""
+"""For the connection alone; its TLS handshake has `pools.HANDSHAKE_SECONDS`."""
 READ_SECONDS = 30.0
 CHECK_SECONDS = 10.0
 """Timeout of the first request, which only checks whether the server answers."""
@@ -164,8 +166,6 @@ class Cluster:
 
     def fetch_server_names(self) -> list[str]:
         """Returns the DNS names in the API server's certificate; none if that can't be read or verified."""
-        from urllib3.exceptions import HTTPError
-
         try:
             answer = self._access.pool.request(
                 "GET",
@@ -218,11 +218,6 @@ class Cluster:
         accept: str = "application/json",
     ) -> str:
         patience = READ_SECONDS if read_seconds is None else read_seconds
-        from urllib3.exceptions import HTTPError, ProtocolError
-        from urllib3.util import Timeout
-
-        from warren.clients import handshakes
-
         headers: dict[str, Any] = {"Accept": accept, "Content-Type": content_type}
         headers |= self._access.headers()
         ask = partial(
@@ -249,7 +244,7 @@ class Cluster:
                 self.stop.sleep(seconds)
                 answer = ask()
         except (HTTPError, OSError) as error:
-            why = explain_error(error, CONNECT_SECONDS, patience, handshakes.HANDSHAKE_SECONDS)
+            why = explain_error(error, CONNECT_SECONDS, patience, pools.HANDSHAKE_SECONDS)
             raise UnansweredError(self.description, why) from error
         text = answer.data.decode("utf-8", "replace")
         if answer.status >= 400:
@@ -267,8 +262,6 @@ class Cluster:
             ApiError: the server refused.
             UnansweredError: it could not be reached.
         """
-        import websocket
-
         options: dict[str, Any] = {"context": self._access.tls} if self._access.tls else {}
         if self._access.server_name:
             options["server_hostname"] = self._access.server_name

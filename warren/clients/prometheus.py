@@ -6,14 +6,13 @@ Form: Prometheus, "HTTP API" (`/api/v1/query`, `/api/v1/query_range`).
 from __future__ import annotations
 
 import contextlib
-import http.client
-import json
 import math
 from collections.abc import Generator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
-from urllib.parse import urlencode
+
+lazy import urllib3
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError, explain_error, explain_status
@@ -47,8 +46,8 @@ class Series:
 class Prometheus:
     """A region's Prometheus, on one connection. Made by `open_prometheus`."""
 
-    def __init__(self, connection: http.client.HTTPConnection) -> None:
-        self._connection = connection
+    def __init__(self, pool: urllib3.HTTPConnectionPool) -> None:
+        self._pool = pool
 
     def query_instant(self, expr: str, moment: float) -> list[Series]:
         """Evaluates an expression at one moment.
@@ -71,17 +70,15 @@ class Prometheus:
 
     def _request(self, what: str, query: Mapping[str, str]) -> list[dict[str, Any]]:
         try:
-            self._connection.request("GET", f"/api/v1/{what}?{urlencode(query)}")
-            answer = self._connection.getresponse()
-            body = answer.read()
-        except (OSError, http.client.HTTPException) as error:
+            answer = self._pool.request("GET", f"/api/v1/{what}", fields=query)
+        except urllib3.exceptions.HTTPError as error:
             raise PrometheusError(
                 f"its Prometheus {explain_error(error, SECONDS, SECONDS)}"
             ) from None
         if answer.status != 200:
             raise PrometheusError(f"its Prometheus {explain_status(answer.status)}")
         try:
-            return list(json.loads(body)["data"]["result"])
+            return list(answer.json()["data"]["result"])
         except ValueError, KeyError, TypeError:
             raise PrometheusError("its Prometheus sent an invalid answer") from None
 
@@ -104,7 +101,7 @@ def open_prometheus(cluster: Cluster, namespace: str, ca: str) -> Generator[Prom
     pod, name = f"{PROMETHEUS}-0", f"{PROMETHEUS}.{namespace}.svc"
     with contextlib.ExitStack() as held:
         try:
-            connection = held.enter_context(
+            pool = held.enter_context(
                 connect_https(
                     cluster, namespace, pod, PROMETHEUS_PORT, SECONDS, ca=ca, server_name=name
                 )
@@ -120,4 +117,4 @@ def open_prometheus(cluster: Cluster, namespace: str, ca: str) -> Generator[Prom
             raise PrometheusError(
                 f"its Prometheus {explain_error(error, SECONDS, SECONDS)}"
             ) from None
-        yield Prometheus(connection)
+        yield Prometheus(pool)

@@ -5,15 +5,15 @@ The management port is not reachable from outside the cluster. TLS is verified a
 
 from __future__ import annotations
 
-import base64
 import copy
-import http.client
 import json
 from collections.abc import Generator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
+
+lazy import urllib3
 
 from warren.clients.erlang_terms import MEDIA_TYPE, decode_terms
 from warren.clients.kubernetes import ApiError, Cluster
@@ -64,13 +64,13 @@ class Management:
 
     def __init__(
         self,
-        connection: http.client.HTTPConnection,
+        pool: urllib3.HTTPConnectionPool,
         login: Login,
         prefix: str = "",
         *,
         escapes_names: bool = False,
     ) -> None:
-        self._connection, self._prefix = connection, prefix
+        self._pool, self._prefix = pool, prefix
         self._escapes_names = escapes_names
         self._headers = _authorization_header(login.user, login.password)
 
@@ -162,11 +162,10 @@ class Management:
         if accept:
             headers["Accept"] = accept
         try:
-            self._connection.request(method, self._prefix + path, body=content, headers=headers)
-            answer = self._connection.getresponse()
-            return answer.status, answer.read()
-        except (OSError, http.client.HTTPException) as error:
-            seconds = self._connection.timeout or SECONDS
+            answer = self._pool.request(method, self._prefix + path, body=content, headers=headers)
+            return answer.status, answer.data
+        except urllib3.exceptions.HTTPError as error:
+            seconds = self._pool.timeout.read_timeout or SECONDS
             why = explain_error(error, seconds, seconds)
             raise ManagementError(f"RabbitMQ {why}: {method} {path}") from error
 
@@ -185,8 +184,7 @@ def _parse_json(body: bytes, path: str) -> Any:
 
 
 def _authorization_header(user: str, password: str) -> dict[str, str]:
-    token = base64.b64encode(f"{user}:{password}".encode()).decode()
-    return {"Authorization": f"Basic {token}"}
+    return urllib3.make_headers(basic_auth=f"{user}:{password}", basic_auth_encoding="utf-8")
 
 
 @contextmanager
@@ -213,17 +211,11 @@ def open_management_url(url: str, login: Login) -> Generator[Management]:
         )
     if parts.scheme not in ("http", "https") or not host:
         raise WarrenError(f"{url} is not the URL of a management API.", _EXAMPLE, 2)
-    if parts.scheme == "http":
-        connection = http.client.HTTPConnection(host, port or 80, timeout=_EXTERNAL_SECONDS)
-    else:
-        context = create_tls_context(login.ca or None)
-        connection = http.client.HTTPSConnection(
-            host, port or 443, timeout=_EXTERNAL_SECONDS, context=context
-        )
-    try:
-        yield Management(connection, login, parts.path.rstrip("/"))
-    finally:
-        connection.close()
+    pools = urllib3.PoolManager(
+        timeout=_EXTERNAL_SECONDS, retries=False, ssl_context=create_tls_context(login.ca or None)
+    )
+    with pools.connection_from_host(host, port, parts.scheme) as pool:
+        yield Management(pool, login, parts.path.rstrip("/"))
 
 
 @contextmanager
@@ -238,8 +230,8 @@ def open_management(
     try:
         with connect_https(
             cluster, namespace, pod, PORT, SECONDS, ca=login.ca, server_name=login.server_name
-        ) as connection:
-            yield Management(connection, login, escapes_names=True)
+        ) as pool:
+            yield Management(pool, login, escapes_names=True)
     except UnansweredError as error:
         raise ManagementError(f"{error.summary}: port-forward to {pod}") from error
     except ApiError as error:

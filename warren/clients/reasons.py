@@ -7,12 +7,12 @@ for programmers (`(<HTTPSConnection(host=...) at 0x7f...>, 'Connection ... timed
 from __future__ import annotations
 
 import errno
-import http.client
 import re
 import socket
 import ssl
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+lazy import http.client  # the causes of urllib3's errors
 
 from warren.errors import WarrenError
 
@@ -94,7 +94,7 @@ def explain_error(
     """Returns the reason of an exception, or of its cause.
 
     Args:
-        error: the error of urllib3, http.client, ssl, socket, websocket or the Kubernetes client.
+        error: the error of urllib3, ssl, socket, websocket or the Kubernetes client.
         handshake_seconds: timeout of the TLS handshake; by default that of the connection.
     """
     chain = list(_list_causes(error))

@@ -8,7 +8,6 @@ pkg/cri/streaming/portforward/websocket.go).
 from __future__ import annotations
 
 import contextlib
-import http.client
 import json
 import select
 import socket
@@ -20,11 +19,13 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
+lazy import urllib3
+lazy import websocket
+
 from warren.clients.tls import create_tls_context
+lazy from warren.clients.pools import wrap_socket
 
 if TYPE_CHECKING:
-    import websocket
-
     from warren.clients.kubernetes import Cluster
 
 SECONDS = 10.0
@@ -72,8 +73,6 @@ def exec_in_pod(
         OSError: the connection was lost.
         TimeoutError: it has not ended in `seconds`.
     """
-    import websocket
-
     query = [("stdout", "true"), ("stderr", "true"), *(("command", part) for part in command)]
     if stdin:
         query.append(("stdin", "true"))
@@ -106,8 +105,6 @@ def exec_in_pod(
 
 
 def _write_stdin(stream: websocket.WebSocket, data: bytes) -> None:
-    import websocket
-
     try:
         for start in range(0, len(data), _FRAME):
             stream.send_binary(b"\0" + data[start : start + _FRAME])
@@ -163,17 +160,15 @@ def connect_https(
     *,
     ca: str,
     server_name: str,
-) -> Generator[http.client.HTTPConnection]:
+) -> Generator[urllib3.HTTPConnectionPool]:
     """Connects to a port of a pod by TLS, and verifies its certificate. Raises the errors of
     `forward_port`."""
     context = create_tls_context(ca)
-    with forward_port(cluster, namespace, pod, port, seconds) as raw:
-        connection = http.client.HTTPConnection(server_name, port, timeout=seconds)
-        connection.sock = context.wrap_socket(raw, server_hostname=server_name)
-        # Once the pod has closed the connection, a new one would have neither TLS nor the port-forward.
-        connection.auto_open = 0
-        with contextlib.closing(connection):
-            yield connection
+    with (
+        forward_port(cluster, namespace, pod, port, seconds) as raw,
+        context.wrap_socket(raw, server_hostname=server_name) as secured,
+    ):
+        yield wrap_socket(secured, server_name, port, seconds)
 
 
 @contextmanager
@@ -202,8 +197,6 @@ def forward_local_port(cluster: Cluster, namespace: str, pod: str, port: int) ->
 
 def _relay_bytes(stream: websocket.WebSocket, far: socket.socket) -> None:
     """Relays bytes both ways until one end closes. Channel 0 has the data, and channel 1 the errors."""
-    import websocket
-
     # The first message of each channel is the port's number.
     begun: set[int] = set()
     connection: Any = stream.sock
@@ -232,8 +225,6 @@ def _relay_bytes(stream: websocket.WebSocket, far: socket.socket) -> None:
 
 def _receive_message(stream: websocket.WebSocket) -> bytes | None:
     """Returns the next message; None at the end."""
-    import websocket
-
     while True:
         try:
             kind, data = stream.recv_data()

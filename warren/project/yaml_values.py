@@ -87,7 +87,7 @@ class _Constructor(SafeConstructor):
         return {str(key): value for key, value in super().construct_mapping(node, deep).items()}
 
     def construct_bool(self, node: yaml.ScalarNode) -> bool | str:
-        return {"true": True, "false": False}.get(node.value.lower(), node.value)
+        return {"true": True, "false": False}.get(node.value.lower(), str(node.value))
 
     yaml_constructors: Any = {  # noqa: RUF012 - PyYAML's table
         **{

@@ -69,10 +69,9 @@ def test_the_commands_list_the_queues_on_which_rabbitmqs_json_fails(roles, outpu
 def test_both_readers_of_terms_agree_with_rabbitmqs_json(voters, kind):
     witness = voters["north"]
     login = base64.b64encode(b"admin:admin").decode()
-    with witness.connect_https("management") as connection:
+    with witness.connect_https("management") as pool:
         headers = {"Authorization": f"Basic {login}", "Accept": MEDIA_TYPE}
-        connection.request("GET", f"/api/{kind}", headers=headers)
-        body = connection.getresponse().read()
+        body = pool.request("GET", f"/api/{kind}", headers=headers).data
     read = "Body = binary:decode_hex(Hex), "
     encode = "rabbit_json:encode(rabbit_mgmt_format:prepare_for_encoding(binary_to_term(Body)))"
     expected = witness.evaluate(f"{read} json:decode({encode})", Hex=body.hex())

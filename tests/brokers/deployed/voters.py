@@ -2,7 +2,6 @@
 
 import base64
 import contextlib
-import http.client
 import itertools
 import json
 import shutil
@@ -13,6 +12,7 @@ from pathlib import Path
 
 import pulumi
 import yaml
+from urllib3.exceptions import HTTPError
 
 from tests.brokers.broker import HOST, find_free_port
 from tests.brokers.cluster import Cluster
@@ -25,6 +25,7 @@ from tests.brokers.regions import now_ms
 from tests.brokers.waiting import SECONDS, wait_until
 from tests.support.api_server import ApiServer
 from tests.support.recorder import record
+from warren.clients.pools import wrap_socket
 from warren.components.link_definitions import Upstream, build_link_definitions
 from warren.components.link_definitions.stack import build_link_context
 from warren.components.program import build
@@ -151,18 +152,16 @@ class Voter(Cluster):
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.load_verify_locations(self.broker.directory / "tls/ca.crt")
         address = (HOST, self.broker.ports[listener])
-        connection = http.client.HTTPConnection(*address, timeout=SECONDS)
-        connection.sock = context.wrap_socket(
+        secured = context.wrap_socket(
             socket.create_connection(address, SECONDS), server_hostname=CONTEXT.host(self.name)
         )
-        return contextlib.closing(connection)
+        return wrap_socket(secured, *address, SECONDS)
 
     def fetch_page(self, path, listener="agent"):
         """Returns the text of a page, which has to be UTF-8; "" if there is no such page now."""
-        with contextlib.suppress(OSError), self.connect_https(listener) as connection:
-            connection.request("GET", path)
-            answer = connection.getresponse()
-            return answer.read().decode() if answer.status == 200 else ""
+        with contextlib.suppress(OSError, HTTPError), self.connect_https(listener) as pool:
+            answer = pool.request("GET", path)
+            return answer.data.decode() if answer.status == 200 else ""
         return ""
 
     def fetch_state(self):

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import base64
-import http.client
 import json
 import os
-import urllib.error
-import urllib.request
+from contextlib import suppress
 from datetime import datetime
 from http import HTTPStatus
 from pathlib import Path, PurePosixPath
 from typing import Any, Literal
 
-from warren.clients.reasons import explain_error
+import urllib3
+
+from warren.clients.pools import create_pools, find_proxy
+from warren.clients.reasons import explain_error, explain_status
 from warren.errors import WarrenError
 
 _ANSWER_SECONDS = 15
@@ -77,21 +78,18 @@ def fetch_subject() -> str:
 
 
 def _fetch_field(url: str, field: str, token: str, permission: str) -> Any:
-    request = urllib.request.Request(url, headers={"Authorization": f"Bearer {token}"})  # noqa: S310 - the runner's own URLs
     try:
-        with urllib.request.urlopen(request, timeout=_ANSWER_SECONDS) as response:  # noqa: S310
-            return json.load(response)[field]
-    except (OSError, http.client.HTTPException) as error:
-        if isinstance(error, urllib.error.HTTPError) and _is_rate_limit(error):
-            raise WarrenError(
-                "The repository's workflows have reached GitHub's rate limit.",
-                "Start the workflow again later: the limit lasts from a minute to an hour.",
-            ) from None
-        if isinstance(error, urllib.error.HTTPError) and error.code in _REFUSALS:
-            raise WarrenError(
-                f"GitHub refuses the request: {error}.",
-                f"Check that the job has the permission `{permission}`, and start the workflow again.",
-            ) from None
+        with create_pools(find_proxy(url)).request(
+            "GET",
+            url,
+            headers={"Authorization": f"Bearer {token}"},
+            timeout=_ANSWER_SECONDS,
+            retries=urllib3.Retry(None, connect=0, read=0, other=0, redirect=5),
+            preload_content=False,
+        ) as answer:
+            _check_status(answer, permission)
+            return answer.json()[field]
+    except urllib3.exceptions.HTTPError as error:
         reason = explain_error(error, _ANSWER_SECONDS, _ANSWER_SECONDS)
         raise WarrenError(f"GitHub {reason.text}.", _CHECK_GITHUB) from None
     except ValueError:
@@ -100,11 +98,21 @@ def _fetch_field(url: str, field: str, token: str, permission: str) -> Any:
         raise WarrenError(f"GitHub's answer lacks `{field}`.", _CHECK_GITHUB) from None
 
 
-def _is_rate_limit(error: urllib.error.HTTPError) -> bool:
-    if error.code != HTTPStatus.FORBIDDEN:
-        return error.code == HTTPStatus.TOO_MANY_REQUESTS
-    # Only the message tells a secondary rate limit from a missing permission.
-    try:
-        return b"rate limit" in error.read(1024)
-    except OSError, http.client.HTTPException:
-        return False
+def _check_status(answer: urllib3.BaseHTTPResponse, permission: str) -> None:
+    is_limited = answer.status == HTTPStatus.TOO_MANY_REQUESTS
+    if answer.status == HTTPStatus.FORBIDDEN:
+        # Only the message tells a secondary rate limit from a missing permission.
+        with suppress(urllib3.exceptions.HTTPError):
+            is_limited = b"rate limit" in answer.read(1024)
+    if is_limited:
+        raise WarrenError(
+            "The repository's workflows have reached GitHub's rate limit.",
+            "Start the workflow again later: the limit lasts from a minute to an hour.",
+        )
+    if answer.status in _REFUSALS:
+        raise WarrenError(
+            f"GitHub refuses the request: {answer.status} {answer.reason}.",
+            f"Check that the job has the permission `{permission}`, and start the workflow again.",
+        )
+    if answer.status >= HTTPStatus.BAD_REQUEST:
+        raise WarrenError(f"GitHub {explain_status(answer.status)}.", _CHECK_GITHUB)

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import http.client
 import socket
 import threading
 from collections.abc import Iterator
 from contextlib import closing
 
 import pytest
+import urllib3
 
 from tests.support.addresses import HERE, make_cluster, management
 from tests.support.faulty_servers import REPRESENTATION, answering, certificates
@@ -84,7 +84,7 @@ def test_broker_error_response_is_reported_with_its_path(answer: bytes, told: st
 
     port = answering(serve)
     asked = management.Management(
-        http.client.HTTPConnection(HERE, port, timeout=5),
+        urllib3.HTTPConnectionPool(HERE, port, timeout=5, retries=False),
         management.Login("monitoring", "secret", "", "rabbitmq"),
     )
     with pytest.raises(management.ManagementError) as found:

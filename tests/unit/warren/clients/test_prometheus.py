@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import http.client
 import http.server
 import json
 import threading
@@ -12,6 +11,7 @@ from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
+import urllib3
 
 from warren.clients import prometheus
 from warren.clients.kubernetes import ApiError
@@ -38,11 +38,11 @@ def answering(status: int, body: bytes) -> Generator[tuple[Prometheus, list[str]
 
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    connection = http.client.HTTPConnection("127.0.0.1", server.server_address[1], timeout=5)
+    pool = urllib3.HTTPConnectionPool("127.0.0.1", server.server_port, timeout=5, retries=False)
     try:
-        yield Prometheus(connection), asked
+        yield Prometheus(pool), asked
     finally:
-        connection.close()
+        pool.close()
         server.shutdown()
         server.server_close()
 

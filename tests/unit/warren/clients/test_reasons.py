@@ -26,7 +26,7 @@ from tests.support.addresses import (
 )
 from tests.support.faulty_servers import REPRESENTATION, answering, certificates
 from tests.support.patience import PATIENCE
-from warren.clients import handshakes
+from warren.clients import pools
 
 
 def failure(port: int, host: str = HERE, scheme: str = "http", ca: str = "") -> str:
@@ -50,7 +50,7 @@ def ask(cluster: ApiCluster) -> None:
 def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "CONNECT_SECONDS", 1.0)
     monkeypatch.setattr(module, "READ_SECONDS", 1.0)
-    monkeypatch.setattr(handshakes, "HANDSHAKE_SECONDS", 2.0)
+    monkeypatch.setattr(pools, "HANDSHAKE_SECONDS", 2.0)
 
 
 @pytest.fixture

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import socket
 from collections.abc import Generator
@@ -170,7 +169,7 @@ def test_invalid_agent_response_yields_none(
     @contextmanager
     def forwarded(*_: object) -> Generator[socket.socket]:
         if answer is None:
-            raise http.client.HTTPException
+            raise ConnectionResetError
         near, far = socket.socketpair()
         far.sendall(answer)
         far.shutdown(socket.SHUT_WR)
