@@ -19,6 +19,7 @@ from warren.project.yaml_values import compose_yaml, parse_yaml
 type _Splice = tuple[int, int, str]
 """Two positions, and the new text between them."""
 
+_LINE_END = re.compile(r"\r\n?|\n")
 _PLAIN = re.compile(r"[a-z][\w./@-]*(:[\w./@-]+)+|\d+[KMGT]i?")
 """Images, sizes and keys of the config: they need no quotes."""
 
@@ -79,10 +80,11 @@ def _add_entries(text: str, mapping: yaml.MappingNode, entries: list[str], on_to
     end = _find_end(mapping.value[0 if on_top else -1][1])
     if mapping.flow_style:
         return end, end, "".join(f", {entry}" for entry in entries)
-    first, newline = mapping.value[0][0].start_mark, "\r\n" if "\r\n" in text else "\n"
+    first = mapping.value[0][0].start_mark
+    newline = found[0] if (found := _LINE_END.search(text)) else "\n"
     at = first.index - first.column if on_top else _find_next_line(text, end)
     lines = "".join(f"{' ' * first.column}{entry}{newline}" for entry in entries)
-    return at, at, lines if text.endswith("\n", 0, at) else newline + lines
+    return at, at, lines if text.endswith(("\n", "\r"), 0, at) else newline + lines
 
 
 def _remove_entry(text: str, mapping: yaml.MappingNode, index: int) -> _Splice:
@@ -106,4 +108,4 @@ def _find_end(node: yaml.Node) -> int:
 
 
 def _find_next_line(text: str, position: int) -> int:
-    return text.find("\n", position - 1) + 1 or len(text)
+    return found.end() if (found := _LINE_END.search(text, position - 1)) else len(text)

@@ -83,6 +83,7 @@ def read_mapping(file: Path) -> dict[str, Any]:
     except yaml.MarkedYAMLError as error:
         mark, problem = error.problem_mark or error.context_mark, error.problem or error.context
         what = str(problem) if isinstance(error, RefusedYamlError) else f"invalid YAML: {problem}"
+        what = what.replace(r"character '\t' that cannot start any token", "a tab; write spaces")
         raise _invalid_file_error(file, what, mark.line + 1 if mark else None) from None
     except yaml.YAMLError:
         raise _invalid_file_error(file, "invalid YAML: it contains an invalid character") from None

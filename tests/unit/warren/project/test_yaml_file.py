@@ -38,6 +38,7 @@ WRONG: list[tuple[str, str | bytes, str]] = [
     ("laughs", LAUGHS, "including aliases"),
     ("twice", "config:\n  a:b: 1\n  a:b: 2\n", "duplicate key"),
     ("documents", "config: {}\n---\nconfig: {}\n", "second YAML document"),
+    ("tab", "config:\n\twarren:x: east\n", "line 2: invalid YAML: found a tab; write spaces"),
     ("open", "config: {\n", "invalid YAML"),
     ("utf-16", "config: {}\n".encode("utf-16"), "not valid UTF-8"),
     ("latin-1", "config:\n  a:b: \xe9\n".encode("latin-1"), "line 2: not valid UTF-8"),
