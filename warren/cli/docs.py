@@ -10,6 +10,7 @@ lazy import pydoc
 import typer
 
 from warren.cli.common import exit_with_error, print_result
+from warren.project.listing import format_table
 from warren.project.shipped import locate_shipped_folder
 from warren.project.suggestions import suggest_command
 
@@ -56,10 +57,7 @@ def docs(
     """
     pages = {file.stem: file for file in sorted(locate_shipped_folder("docs").glob("*.md"))}
     if page is None:
-        width = max(map(len, pages))
-        print_result(
-            "\n".join(f"{name:{width}}  {_read_title(file)}" for name, file in pages.items())
-        )
+        print_result("\n".join(format_table((x, _read_title(file)) for x, file in pages.items())))
         return
     name = page.partition("#")[0].removeprefix("docs/").removesuffix(".md")
     name = MOVED_PAGES.get(name, name)

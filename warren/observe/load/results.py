@@ -7,6 +7,7 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from warren.observe.load.profiles import Profile
+from warren.project.listing import format_table
 from warren.project.suggestions import suggest_command
 
 REACHED = 0.95
@@ -106,11 +107,9 @@ class LoadReport:
         return {**asdict(self), "problems": self.problems}
 
     def __str__(self) -> str:
-        names = "".join(f"{f'{name} ms':>10}" for name in self.confirmed.percentiles())
-        lines = [self.title, str(self.profile), "", f"{'messages':>20}{'a second':>10}{names}"]
+        rows = [("", "messages", "a second", *(f"{x} ms" for x in self.confirmed.percentiles()))]
         for name, found in (("confirmed", self.confirmed), ("delivered", self.delivered)):
-            times = "".join(f"{value:>10.1f}" for value in found.percentiles().values())
-            lines.append(
-                f"{name} {found.count:>10,}{found.rate:>10,.0f}{times if found.count else ''}"
-            )
+            times = [f"{x:.1f}" if found.count else "" for x in found.percentiles().values()]
+            rows.append((name, f"{found.count:,}", f"{found.rate:,.0f}", *times))
+        lines = [self.title, str(self.profile), "", *format_table(rows, has_figures=True)]
         return "\n".join([*lines, "", *self.problems]).rstrip()

@@ -8,6 +8,7 @@ from warren.observe.status.links import LinkStatus
 from warren.observe.status.owned_drift import advise_repair
 from warren.observe.status.status_model import StackStatus
 from warren.observe.status.synchronous import format_synchronous_queues
+from warren.project.listing import format_table
 from warren.project.suggestions import suggest_command
 from warren.recover.decision.readiness import Readiness
 from warren.recover.detection import roles
@@ -29,22 +30,8 @@ def _format_backlog(link: LinkStatus) -> str:
 
 
 def _format_links(links: Sequence[LinkStatus]) -> list[str]:
-    """Formats one line for each link, in columns as wide as their longest text."""
-    rows = [
-        ("link", "kind", "state", "lag (messages)", "lag"),
-        *(
-            (link.name, link.kind, link.state, _format_backlog(link), _format_lag(link))
-            for link in links
-        ),
-    ]
-    widths = [
-        max(least, *(len(row[column]) + 2 for row in rows))
-        for column, least in enumerate((24, 12, 22, 16))
-    ]
-    return [
-        "".join(f"{text:<{width}}" for text, width in zip(row, widths, strict=False)) + row[-1]
-        for row in rows
-    ]
+    rows = [(x.name, x.kind, x.state, _format_backlog(x), _format_lag(x)) for x in links]
+    return format_table([("link", "kind", "state", "lag (messages)", "lag"), *rows])
 
 
 def _describe_span(seconds: float | None) -> str:
@@ -67,19 +54,13 @@ def _describe_standbys(status: StackStatus) -> list[str]:
     """Returns the readiness of each standby, and what a failover would lose or deliver again."""
     if not status.failover:
         return []
-    losses = {name: _describe_loss(ready) for name, ready in status.failover.items()}
-    wide = max(18, *(len(text) + 2 for text in losses.values()))
-    lines = [
-        "",
-        f"{'failover to':<13}{'ready':<7}{'would lose':<{wide}}{'would repeat':<18}why not",
-    ]
+    rows = [("failover to", "ready", "would lose", "would repeat", "why not")]
     for name, ready in sorted(status.failover.items()):
-        lost, twice = losses[name], _describe_span(ready.twice_seconds)
-        word = "yes" if ready.ready else "no"
+        lost, twice = _describe_loss(ready), _describe_span(ready.twice_seconds)
         first, *others = ready.reasons or [""]
-        lines.append(f"{name:<13}{word:<7}{lost:<{wide}}{twice:<18}{first}".rstrip())
-        lines += [f"{'':<{wide + 38}}{text}" for text in others]
-    return [*lines, *_describe_silent_primary(status), *_suggest_failover(status)]
+        rows.append((name, "yes" if ready.ready else "no", lost, twice, first))
+        rows += [("", "", "", "", text) for text in others]
+    return ["", *format_table(rows), *_describe_silent_primary(status), *_suggest_failover(status)]
 
 
 def _suggest_failover(status: StackStatus) -> Iterator[str]:
@@ -141,31 +122,25 @@ def _suggest_own_repair(status: StackStatus) -> list[str]:
 
 
 def _format_stack(status: StackStatus, title: str) -> str:
-    parts = {
-        name: f"was {region.was}" if region.was else region.role
-        for name, region in status.regions.items()
-    }
-    wide = max([10, *(len(role) + 2 for role in parts.values())])
-    lines = [
-        *_describe_unfinished_promotion(status),
-        f"{title}: {status.verdict.upper()}   primary {status.primary}, epoch {status.epoch}",
-        "",
-        f"{'region':<12}{'role':<{wide}}{'nodes':<8}{'version':<10}{'AMQPS':<34}certificate",
-    ]
+    rows = [("region", "role", "nodes", "version", "AMQPS", "certificate")]
     for name, region in sorted(status.regions.items()):
         is_known = region.reachable and not (region.trouble and region.trouble.kind == "access")
         nodes = f"{region.nodes_ready}/{region.nodes_wanted}" if is_known else "?"
         nodes = "lost" if region.lost else nodes
-        lines.append(
-            f"{name:<12}{parts[name]:<{wide}}{nodes:<8}{region.version or '?':<10}"
-            f"{region.amqps:<34}{region.server_name}"
-        )
-    troubled = {name: item.trouble for name, item in sorted(status.regions.items()) if item.trouble}
-    if troubled:
-        lines += ["", f"{'region':<12}{'trouble':<10}{'seen from':<24}explanation"]
-        for name, trouble in troubled.items():
-            seen = ", ".join(trouble.seen_from)
-            lines.append(f"{name:<12}{trouble.kind:<10}{seen:<24}{trouble.text}")
+        role = f"was {region.was}" if region.was else region.role
+        rows.append((name, role, nodes, region.version or "?", region.amqps, region.server_name))
+    lines = [
+        *_describe_unfinished_promotion(status),
+        f"{title}: {status.verdict.upper()}   primary {status.primary}, epoch {status.epoch}",
+        "",
+        *format_table(rows),
+    ]
+    if troubles := [
+        (name, item.trouble.kind, ", ".join(item.trouble.seen_from), item.trouble.text)
+        for name, item in sorted(status.regions.items())
+        if item.trouble
+    ]:
+        lines += ["", *format_table([("region", "trouble", "seen from", "explanation"), *troubles])]
     fences = {name: region.fence for name, region in sorted(status.regions.items()) if region.fence}
     if fences:
         witnesses = [name for name, region in status.regions.items() if region.role == "witness"]

@@ -6,6 +6,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any, cast
 
+from warren.project.listing import format_table
+
 
 @dataclass(frozen=True)
 class Role:
@@ -159,13 +161,12 @@ def list_role_problems(name: str, roles: Mapping[str, Role | None]) -> Iterator[
 
 def format_roles(roles: Mapping[str, Role | None], witnesses: Collection[str] = ()) -> list[str]:
     """Returns the regions' roles, one line each. A promotion neither opens nor closes a witness."""
-    lines = [f"{'region':<12}{'epoch':<8}{'applications':<14}why"]
+    rows: list[tuple[object, ...]] = [("region", "epoch", "applications", "why")]
     for name, role in roles.items():
         if role is None:
-            lines.append(f"{name:<12}{'-':<8}{'-':<14}does not answer")
+            rows.append((name, "-", "-", "does not answer"))
         elif name in witnesses:
-            lines.append(f"{name:<12}{role.epoch:<8}{'-':<14}it votes, and is never primary")
+            rows.append((name, role.epoch, "-", "it votes, and is never primary"))
         else:
-            state = "open" if role.open else "closed"
-            lines.append(f"{name:<12}{role.epoch:<8}{state:<14}{role.why}")
-    return lines
+            rows.append((name, role.epoch, "open" if role.open else "closed", role.why))
+    return format_table(rows)

@@ -7,6 +7,7 @@ from dataclasses import asdict
 from html import escape
 from typing import Any
 
+from warren.project.listing import format_table
 from warren.recover.detection.synchronous import describe_synchronous_loss
 from warren.recover.drill.drill import DrillOutcome
 from warren.recover.drill.measurements import BIN_SECONDS, count_per_bin
@@ -113,12 +114,9 @@ pause of {outcome.options.max_pause:g} s, {outcome.options.max_lost} lost. \
 
 def format_drill_report(outcome: DrillOutcome) -> str:
     measured = outcome.figures
-    lines = [f"{'switched to':<14}{'took':>9}{'pause':>9}"]
-    lines += [
-        f"{one.to:<14}{one.ended - one.began:>7.1f} s{one.pause:>7.2f} s"
-        for one in measured.changes
-    ]
-    lines += [
+    rows = [(x.to, f"{x.ended - x.began:.1f} s", f"{x.pause:.2f} s") for x in measured.changes]
+    lines = [
+        *format_table([("switched to", "took", "pause"), *rows], has_figures=True),
         "",
         f"{measured.confirmed} confirmed, {measured.consumed} consumed, {measured.refused} failed attempts; "
         f"{measured.lost} lost, {measured.twice} duplicates ({measured.sent_again} of them published twice), "

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from warren.observe.status.parameters import WRONG_HOST
-from warren.project.listing import join_first
+from warren.project.listing import format_table, join_first
 from warren.project.suggestions import suggest_command
 from warren.setup.migration.state import MigratingQueue, MigrationState, QueueCounts
 
@@ -47,9 +47,7 @@ def _format_table(state: MigrationState) -> Iterator[str]:
             for x in queues[:_ROWS]
         ),
     ]
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    for row in rows:
-        yield "  ".join(map(str.ljust, row, widths, strict=False)).rstrip()
+    yield from format_table(rows)
     if len(queues) > _ROWS:
         yield f"and {len(queues) - _ROWS} more; --json has all"
 

@@ -202,9 +202,9 @@ def estate(east: Role | None, west: Role | None) -> StackStatus:
 
 def test_status_table_shows_open_state_and_reason() -> None:
     lines = format_status(estate(EAST, WEST)).splitlines()
-    assert "region      epoch   applications  why" in lines
-    assert "east        2       open          primary at epoch 2" in lines
-    assert "west        2       closed        east is primary at epoch 2" in lines
+    assert "region  epoch  applications  why" in lines
+    assert "east    2      open          primary at epoch 2" in lines
+    assert "west    2      closed        east is primary at epoch 2" in lines
     assert "applications" not in format_status(estate(None, None))
     assert estate(EAST, WEST).verdict == "healthy"
     assert estate(changed(EAST, open=False), WEST).verdict == "down"
