@@ -47,7 +47,7 @@ class FormerCopy:
             return f"{head}. The deployed stack still has standby copies: see docs/upgrading.md"
         shovel = "a shovel"
         if self.queue.startswith("warren.copy."):
-            shovel += " that consumes with x-stream-offset: first"
+            shovel += " with x-stream-offset: first in its src-consumer-args"
         return (
             f"{head}. To deliver them, use {shovel}. When nobody needs them: {in_broker} rabbitmqctl --vhost "
             f"{quote_for_shell(self.vhost)} delete_queue {quote_for_shell(self.queue)}"

@@ -7,7 +7,6 @@ changes. So `status` names them, and `up` runs the job again when one of them ca
 from __future__ import annotations
 
 import shlex
-import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from urllib.parse import unquote
@@ -52,14 +51,13 @@ def read_kept(administrator: Management, kubectl: str) -> KeptObjects:
         return KeptObjects()
     vhosts = {item["name"] for item in administrator.get("/api/vhosts?columns=name") or ()}
     queues: Sequence[JsonMapping] = administrator.get(QUEUES_WITH_STATISTICS) or []
-    return describe_kept(entries, vhosts, queues, time.time(), kubectl)
+    return describe_kept(entries, vhosts, queues, kubectl)
 
 
 def describe_kept(
     entries: Mapping[str, JsonMapping],
     vhosts: set[str],
     queues: Sequence[JsonMapping],
-    now: float,
     kubectl: str,
 ) -> KeptObjects:
     """Compares the job's list with the live vhosts and queues."""
@@ -73,11 +71,11 @@ def describe_kept(
                 kept.removable.append(f"vhost {names[0]}")
             if names[0] in vhosts:
                 waiting = any(_has_waiting_messages(queue) for queue in inside)
-                text = _describe_vhost(names[0], inside, reasons, kubectl)
+                text = _describe_vhost(names[0], inside, kubectl)
                 (kept.problems if waiting else kept.notes).append(text)
             continue
         queue = live.get((names[0], names[1]))
-        if _can_be_deleted(queue, entry, now):
+        if _can_be_deleted(queue, entry):
             kept.removable.append(f"queue {names[1]} in vhost {names[0]}")
         is_named_elsewhere = names[:1] in reasons or is_former_copy(names[1])
         if queue is not None and queue.get("messages") != 0 and not is_named_elsewhere:
@@ -89,11 +87,9 @@ def _has_waiting_messages(queue: JsonMapping) -> bool:
     return bool(queue.get("messages")) and not queue["name"].startswith(RESERVED_PREFIXES)
 
 
-def _can_be_deleted(queue: JsonMapping | None, entry: JsonMapping, now: float) -> bool:
+def _can_be_deleted(queue: JsonMapping | None, entry: JsonMapping) -> bool:
     if queue is None:
         return True  # it was deleted by hand, and what it needed is still there
-    if "until" in entry:
-        return now >= entry["until"]
     return entry["reason"] == "in_use" and queue.get("messages") == 0 and not queue.get("consumers")
 
 
@@ -119,28 +115,15 @@ def _describe_queue(queue: JsonMapping, kubectl: str) -> str:
     )
 
 
-def _describe_vhost(
-    vhost: str,
-    queues: Sequence[JsonMapping],
-    reasons: Mapping[tuple[str, ...], JsonMapping],
-    kubectl: str,
-) -> str:
+def _describe_vhost(vhost: str, queues: Sequence[JsonMapping], kubectl: str) -> str:
     head, up = f"vhost {vhost} is no longer declared", suggest_command("warren up")
     command = f"{kubectl} rabbitmqctl delete_vhost {shlex.quote(vhost)}"
-    ends = [reasons.get((vhost, queue["name"]), {}).get("until") for queue in queues]
-    others = [queue for queue, end in zip(queues, ends, strict=True) if end is None]
-    if others:
+    if queues:
         return (
-            f"{head}, and is kept for {', '.join(_list_queues(others))}. Nothing is replicated "
+            f"{head}, and is kept for {', '.join(_list_queues(queues))}. Nothing is replicated "
             f"any more. Consume the messages, then run {up}. To discard them: {command}"
         )
-    if not queues:
-        return f"{head}, and has no queues. To remove it: {up}"
-    end = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(max(end or 0 for end in ends)))
-    return (
-        f"{head}, and is kept for its standby copy; after {end}, {up} removes it. If the vhost is empty or "
-        f"gone in the other regions: {command}"
-    )
+    return f"{head}, and has no queues. To remove it: {up}"
 
 
 def _list_queues(queues: Sequence[JsonMapping]) -> Iterator[str]:

@@ -56,12 +56,12 @@ def test_the_jump_of_a_kept_stream_is_not_counted_as_messages(estate: Estate) ->
     assert "is no longer declared, and holds an unknown number of messages" in note
 
 
-def test_a_vhost_that_is_kept_for_its_copy_is_noted_with_the_time(estate: Estate) -> None:
-    entries = {"vhosts/a%2Fb": IN_USE, f"queues/a%2Fb/{COPY}": {"reason": "copy", "until": 2**32}}
+def test_a_vhost_that_is_kept_for_a_stored_copy_is_noted_and_not_removable(estate: Estate) -> None:
+    entries = {"vhosts/a%2Fb": IN_USE, f"queues/a%2Fb/{COPY}": {"reason": "copy", "until": 1}}
     keep(estate, entries, {"name": COPY, "messages": 9})
     east = estate.east_found()
     assert (east.problems, east.removable) == ([], [])
-    assert "kept for its standby copy; after 2106-02-07 06:28 UTC" in east.notes[0]
+    assert f"is kept for {COPY} (9 message(s))" in east.notes[0]
 
 
 @pytest.mark.parametrize(
@@ -69,7 +69,7 @@ def test_a_vhost_that_is_kept_for_its_copy_is_noted_with_the_time(estate: Estate
     [
         (IN_USE, {"messages": 0, "consumers": 0}, True),
         (IN_USE, {"name": "another"}, True),
-        ({"reason": "copy", "until": 1}, {"messages": 9}, True),
+        ({"reason": "copy", "until": 1}, {"messages": 9}, False),
         (IN_USE, {"messages": 1}, False),
         (IN_USE, {"messages": 0, "consumers": 1}, False),
         (IN_USE, {}, False),

@@ -130,3 +130,19 @@ def test_a_promotion_without_a_replica_claims_no_delivery() -> None:
     (entry,) = read_records("west", {"promotions": [record]})
     assert entry.outcome == f"west replaced east: {lacking[0]}."
     assert [step.name for step in entry.steps] == ["epoch"]
+
+
+def test_a_failover_keeps_what_a_stored_entry_says_of_its_replay(regions) -> None:
+    replay = {
+        "clock": 5,
+        "given": {"west": {"shop/work": 3}},
+        "tail": True,
+        "replayed": 7,
+        "recovered": 2,
+    }
+    stored = replace(create_entry("east", "west", 1), ended="1970-01-01T00:00:01Z", **replay)
+    journal(regions["west"]).update_entries(lambda _: [stored])
+    regions["west"].promotions = [RUNNING]
+    operation = Failover(PROMOTED, "west", "east", Path())
+    operation.plan(operation.run_preflight(), order=False).run(quiet)
+    assert stored in journal(regions["west"]).read_entries()

@@ -9,7 +9,7 @@ from warren.components.settings import parse
 
 def test_external_federation_keeps_the_replication_and_follows_the_primary():
     settings = parse(Import("federated-dr.json").values)
-    assert settings.dr.replicate == "queues"
+    assert settings.dr.replicates_queues
     assert settings.topology.vhosts["shop"].policies["fed"].regions is None
     upstream = settings.topology.vhosts["shop"].upstreams["site-b"]
     assert (upstream.follows_primary, upstream.regions) == (True, ["east", "west"])
@@ -21,7 +21,7 @@ def test_a_shovel_from_a_stream_runs_in_the_primary_alone():
         queues=[{"name": "log", "type": "stream"}, {"name": "work"}],
         parameters=[parameter("shovel", "feed", ends)],
     )
-    assert settings.dr.replicate == "queues"
+    assert settings.dr.replicates_queues
     assert settings.topology.vhosts["/"].shovels["feed"].follows_primary
     assert "shovels.feed: moves messages in the primary alone" in report
 
@@ -42,7 +42,7 @@ def test_federation_between_vhosts_leaves_the_standby_its_policy():
         parameters=[parameter("federation-upstream", x, {"uri": f"amqp:///{x}"}) for x in "ab"],
     )
     vhost = settings.topology.vhosts["/"]
-    assert (settings.dr.replicate, vhost.policies["fed"].regions) == ("queues", None)
+    assert (settings.dr.replicates_queues, vhost.policies["fed"].regions) == (True, None)
     assert [item.follows_primary for item in vhost.upstreams.values()] == [True, True]
     assert "It follows a failover by itself" in report
 
