@@ -39,6 +39,7 @@ from warren.components.shared.internals import HasInternals, get_internals
 from warren.components.shared.stack_outputs import (
     serialize_outputs,
 )
+from warren.components.shared.state_format import FORMAT_OUTPUT, STATE_FORMAT
 from warren.components.state.claims import get_declarations
 from warren.components.state.deployed import keep_deployed_providers
 from warren.components.state.identity import Identity, claim_identity
@@ -176,6 +177,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
                 "regions": sorted(self.regions),
                 "global_name": self.global_name,
                 "name_servers": self.name_servers,
+                FORMAT_OUTPUT: STATE_FORMAT,
                 **identity.outputs,
             }
         )

@@ -27,6 +27,7 @@ from warren.components.settings.models.arguments import ClusterArguments
 from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.internals import get_internals
+from warren.components.shared.state_format import FORMAT_OUTPUT, STATE_FORMAT
 from warren.components.state.resources import CLUSTER
 from warren.components.types import Input, RabbitMQClusterKeywords
 
@@ -152,6 +153,7 @@ class RabbitMQCluster(RegionComponent):
                 "namespace": self.namespace,
                 "peer": self.peer,
                 FACTS: region.as_reference.read("cluster"),
+                FORMAT_OUTPUT: STATE_FORMAT,
                 **more_outputs,
             }
         )

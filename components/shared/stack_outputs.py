@@ -9,6 +9,7 @@ from __future__ import annotations
 import base64
 import gzip
 import json
+import re
 import zlib
 from collections.abc import Mapping, Sequence
 from dataclasses import MISSING, dataclass, fields, replace
@@ -16,7 +17,14 @@ from typing import Any, cast, get_origin
 
 from warren.components.shared.client_settings import ClientOutputs, Endpoint, Publish, Retry
 from warren.components.shared.document_compression import compress_to_text
-from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, LinkStateProbe
+from warren.components.shared.link_monitoring import LinkMonitoring
+from warren.components.shared.state_format import (
+    FORMAT_OUTPUT,
+    NEWER_REMEDY,
+    OLDER_REMEDY,
+    STATE_FORMAT,
+    describe_newer_format,
+)
 
 OUTPUTS_SECRET = "rabbitmq-estate"  # noqa: S105 - the name of a Secret
 """The Secret in each region with a copy of the outputs (see `record`)."""
@@ -25,9 +33,16 @@ OUTPUTS_COMPONENT = "estate"
 OUTPUTS_KEY = "estate.json.gz.base64"
 """The copy is compressed, since a Secret is limited to 1 MiB, and the data of links is repetitive."""
 
+_OLDER_VERSION = re.compile(r"0\.\d\.")
+"""0.10.0 is not among them: its outputs stay if 0.11.0's first update fails, and have the same format."""
+
 
 class OutputsError(Exception):
     """The outputs are incomplete or have another format; the message contains the path."""
+
+    def __init__(self, text: str, remedy: str = "Use the version that deployed it.") -> None:
+        super().__init__(text)
+        self.remedy = remedy
 
 
 @dataclass(frozen=True)
@@ -67,8 +82,7 @@ class LinkOutputs:
 
     Attributes:
         watch: its monitoring data.
-        upstream_queues: its queues with waiting messages in `from`. They are also in `watch`; this is for
-            older programs.
+        upstream_queues: its queues with waiting messages in `from`. They are also in `watch`.
     """
 
     name: str
@@ -107,15 +121,15 @@ class StackOutputs[Text]:
         names: the DNS zone, or None.
         ca: the stack's CA certificate (PEM).
         users: passwords by user, the same in every region; secret. Without users with `password: hashed`.
-        operators: passwords of warren's own users, by region and user; secret. Empty in the outputs of older
-            releases, which have them in `users`.
-        client: connection settings for clients; None in the outputs of older releases.
+        operators: passwords of warren's own users, by region and user; secret.
+        client: connection settings for clients; None in the regions' copies of a stack file's outputs.
         lost: unavailable regions (`dr.lost`).
-        version: the version of warren that last deployed the stack. None in the outputs of older releases,
-            and in the regions' copies, so that a new version alone changes no resource.
+        version: the version of warren that last deployed the stack. None in the regions' copies, so that a
+            new version alone changes no resource.
         declared_by: the class that has the roles in a program of the user's own: Estate, RabbitMQCluster or
-            Failover. None for a stack file, and in the outputs of older releases.
+            Failover. None for a stack file.
         roles_key: the key of the stack's config with the roles of `Failover.from_config`; otherwise None.
+        state_format: the format of the state and of these outputs. warren refuses a higher one than it knows.
     """
 
     domain: str
@@ -133,6 +147,7 @@ class StackOutputs[Text]:
     version: str | None = None
     declared_by: str | None = None
     roles_key: str | None = None
+    state_format: int = STATE_FORMAT
 
     def password(self: StackOutputs[str], region: str, user: str) -> str:
         """Returns the password of one of warren's own users in a region."""
@@ -194,21 +209,31 @@ def decode_outputs_copy(encoded: str) -> StackOutputs[str]:
     Raises:
         OutputsError: it has another format.
     """
+    return parse_stack_outputs(unpack_outputs_copy(encoded))
+
+
+def unpack_outputs_copy(encoded: str) -> Mapping[str, Any]:
+    """Returns the keys of a region's copy, whatever its format number.
+
+    Raises:
+        OutputsError: it is no packed mapping.
+    """
     try:
         decoded: object = json.loads(gzip.decompress(base64.b64decode(encoded)))
     except ValueError, OSError, EOFError, zlib.error:
         raise OutputsError("the region's copy of the outputs has an unknown format") from None
     if not isinstance(decoded, dict):
         raise OutputsError("the region's copy of the outputs is not a mapping")
-    return parse_stack_outputs(cast("dict[str, Any]", decoded))
+    return cast("dict[str, Any]", decoded)
 
 
 def parse_stack_outputs(exported: Mapping[str, Any]) -> StackOutputs[str]:
     """Reads exported outputs, with secrets decrypted. Unknown outputs of newer programs are ignored.
 
     Raises:
-        OutputsError: something is missing, or has another type.
+        OutputsError: they are too old or too new, or something is missing or has another type.
     """
+    _check_format(exported)
     values = dict(exported)
     regions = _require_mapping(values, "regions")
     links = values.get("links")
@@ -229,11 +254,22 @@ def parse_stack_outputs(exported: Mapping[str, Any]) -> StackOutputs[str]:
             "names": values.get("names")
             and _parse_dataclass(NamesOutputs[str], values["names"], "names"),
             "users": _require_mapping(values, "users"),
-            "operators": _require_mapping(values, "operators") if "operators" in values else {},
+            "operators": _require_mapping(values, "operators"),
             "client": parse_client_outputs(values["client"]) if values.get("client") else None,
         },
         "",
     )
+
+
+def _check_format(exported: Mapping[str, Any]) -> None:
+    number = exported.get(FORMAT_OUTPUT)
+    if isinstance(number, int | float) and number > STATE_FORMAT:
+        raise OutputsError(describe_newer_format(int(number)), NEWER_REMEDY)
+    version = exported.get("version")
+    # The regions' copies have neither a version nor passwords.
+    is_unversioned = version is None and number is None and bool(exported.get("users"))
+    if is_unversioned or _OLDER_VERSION.match(str(version)):
+        raise OutputsError("a release before 0.11.0 has written them", OLDER_REMEDY)
 
 
 def replace_roles(
@@ -265,8 +301,6 @@ def replace_roles(
 
 def parse_link_outputs(given: Any, path: str) -> LinkOutputs:
     """Reads a link from exported outputs; `path` is for error messages."""
-    if isinstance(given, dict) and "watch" not in given and "upstream_queues" in given:
-        given = {**given, "watch": _derive_legacy_monitoring(cast("dict[str, Any]", given))}
     link = _parse_dataclass(LinkOutputs, given, path)
     try:
         return replace(
@@ -276,30 +310,6 @@ def parse_link_outputs(given: Any, path: str) -> LinkOutputs:
         )
     except KeyError, TypeError, IndexError:
         raise OutputsError(f"{path}.watch: has an unknown format") from None
-
-
-def _derive_legacy_monitoring(link: Mapping[str, Any]) -> dict[str, Any]:
-    """Derives a link's monitoring data from the outputs of an early release, which had only federation
-    links and their queues.
-    """
-    source, target, vhost = (str(link.get(key)) for key in ("from", "to", "vhost"))
-    queues = [str(queue) for queue in link["upstream_queues"]]
-    exchanges = [queue.removeprefix("federation: ").rpartition(" -> ")[0] for queue in queues]
-    return LinkMonitoring(
-        things="exchanges",
-        backlog=tuple(BacklogQueue(source, vhost, queue) for queue in queues),
-        states=tuple(
-            LinkStateProbe(
-                region=target,
-                path="/api/federation-links",
-                match={"upstream": source, "vhost": vhost, "exchange": exchange},
-                field="status",
-                good="running",
-                thing=f"exchange {exchange}",
-            )
-            for exchange in exchanges
-        ),
-    ).to_data()
 
 
 def parse_client_outputs(given: Any) -> ClientOutputs[str]:

@@ -26,6 +26,7 @@ from warren.components.state.application_objects import (
     parse_application_objects,
 )
 from warren.components.state.export import ExportError, export_deployment
+from warren.components.state.format_check import check_state_format
 from warren.components.state.ownership import is_own_resource, may_be_own
 from warren.components.state.placeholders import has_only_own_data, read_placeholder
 from warren.components.state.records import ResourceRecord, parse_records
@@ -183,12 +184,18 @@ class DeployedState:
 
 
 def read_state_once() -> DeployedState | None:
-    """Returns `read_state` as it was before the program's first component, which all later ones get too."""
+    """Returns `read_state` as it was before the program's first component, which all later ones get too.
+
+    Raises:
+        RefusedError: this release can't take the state over.
+    """
     values = sdk_internals.get_run_values()
     if "state" not in values:
         if sdk_internals.is_run_by_pulumi():
             _warn_of_old_cli()
-        values["state"] = read_state()
+        if (state := read_state()) is not None:
+            check_state_format(state.outputs, (document for _, document in state.documents))
+        values["state"] = state
     return values["state"]
 
 

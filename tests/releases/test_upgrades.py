@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from tests.golden.documents import REWRITE
-from tests.releases import COMMITS
+from tests.releases import COMMITS, SUPPORTED
 from tests.releases.keeping import KEPT, OUTPUTS_OF, ROOT
 from tests.releases.upgrades import IN_PLACE, STACKS, describe_upgrade, plan_upgrade
 from tests.support.paths import PROJECT
@@ -108,7 +108,7 @@ def exported_today() -> dict[str, Any]:
     )
 
 
-@pytest.mark.parametrize("release", COMMITS)
+@pytest.mark.parametrize("release", ["0.10.0", *SUPPORTED])
 def test_old_outputs_are_readable_and_no_key_is_dropped(release: str) -> None:
     """Commands ask an estate that was not brought up anew, and people's programs ask for the old keys."""
     before = json.loads((KEPT / release / "outputs.json").read_text("utf-8"))

@@ -7,7 +7,6 @@ from dataclasses import replace
 from warren.components.shared.stack_outputs import OutputsError, StackOutputs, parse_stack_outputs
 from warren.errors import WarrenError
 from warren.project.declared_roles import DeclaredRoles
-from warren.project.suggestions import suggest_command
 from warren.values import Properties, reveal_secrets
 
 
@@ -22,7 +21,7 @@ def parse_outputs(stack: str, exported: Properties) -> StackOutputs[str]:
     except OutputsError as error:
         raise WarrenError(
             f"The outputs of stack '{stack}' are from another version of warren ({error}).",
-            f"Run {suggest_command('warren up')}, or use the version that deployed it.",
+            error.remedy,
         ) from None
 
 

@@ -115,7 +115,12 @@ def read_records(cluster: Cluster, namespace: str | None) -> list[Record]:
             parse_record(item["metadata"], base64.b64decode(item["data"][OUTPUTS_KEY]).decode())
             for item in secrets
         ]
-    except KeyError, ValueError, OutputsError:
+    except OutputsError as error:
+        raise WarrenError(
+            f"The stack in context '{cluster.context}' is from another version of warren ({error}).",
+            error.remedy,
+        ) from None
+    except KeyError, ValueError:
         raise WarrenError(
             f"The stack in context '{cluster.context}' is from another version of warren.",
             "Use the version that deployed it.",

@@ -93,9 +93,9 @@ def test_own_subnets_on_eks_replace_the_service_that_loses_its_elastic_addresses
 
 
 @pytest.mark.parametrize(("form", "is_internal"), [("stack file", False), ("kubernetes=", True)])
-def test_upgrade_from_0_10_changes_no_service_and_no_route(form, is_internal):
+def test_upgrade_changes_no_service_and_no_route(form, is_internal):
     program = write_program(form, "aws", EAST, is_internal=is_internal)
-    deployed = deploy_by_release("f20b16d7", program).outputs
+    deployed = deploy_by_release("14edfc7e", program).outputs
     update = Update(deployed).run(program)
     compared = {"Service": ("metadata", "spec"), "RouteTable": ("routes",)}
     for urn, outputs in update.outputs.items():

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.support.baseline import update_by_baseline
 from tests.support.outside_links import deploy_by_release
 from tests.unit.components.clouds.private_stacks import (
     EAST,
@@ -45,7 +46,7 @@ def test_upgrade_moves_no_load_balancer_on_gke_to_what_may_be_a_gateways_address
     def write(**changes):
         return write_program(form, "gcp", EAST, is_internal=True, **changes)
 
-    deployed = deploy_by_release("f20b16d7", write()).outputs
+    deployed = update_by_baseline(deploy_by_release("f20b16d7", write()), write()).outputs
     upgrade = Update(deployed).run(write())
     assert read_asked(upgrade) == [None, None]
     assert "but advertise.host is 10.10.223.250" in str(upgrade.warnings)

@@ -12,7 +12,6 @@ from tests.support.vhost_programs import (
     LIMITED,
     add_catch_all,
     define_policy,
-    define_ring,
     write_program,
 )
 from tests.unit.components.guards.updates import Update, deploy
@@ -24,7 +23,6 @@ from warren.components.settings.rules.stricter_limits import list_limit_changes
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.state.claims import RefusedError
 from warren.components.topology import LinkDefinitions, build_definitions
-from warren.values import reveal_secrets
 
 in_both_forms = pytest.mark.parametrize("form", FORMS)
 
@@ -306,14 +304,3 @@ def test_a_stack_file_warns_of_a_standby_that_takes_less():
     }
     warnings = list_warnings(parse(values))
     assert [sum(part in text for text in warnings) for part in _UNEQUAL] == [1] * 3, warnings
-
-
-@in_both_forms
-def test_an_upgrade_runs_the_job_that_mends_a_ring(form):
-    program = write_program(form, define_ring(a=8, b=8))
-    deployed = deploy_by_release("e981d171", program)
-    update = deployed.prepare_next().run(program)
-    name = "shop-east" if form == "components" else "east-topology"
-    (job,) = (urn for urn in deployed.outputs if urn.endswith(f":Job::{name}"))
-    before, after = deployed.outputs[job], reveal_secrets(update.outputs[job])
-    assert (before["metadata"], before["spec"]) != (after["metadata"], after["spec"])

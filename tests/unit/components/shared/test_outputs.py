@@ -1,4 +1,4 @@
-"""A stack's outputs, also those of older releases, are read through their dataclasses."""
+"""A stack's outputs are read through their dataclasses."""
 
 import asyncio
 from pathlib import Path
@@ -10,6 +10,7 @@ from tests.support.recorder import record
 from warren.components import __version__
 from warren.components.program import build
 from warren.components.settings import parse
+from warren.components.shared.internals import get_internals
 from warren.components.shared.stack_outputs import (
     StackOutputs,
     parse_stack_outputs,
@@ -34,7 +35,7 @@ def test_outputs_without_a_lost_key_have_no_lost_regions() -> None:
     assert list(parse_stack_outputs(now).lost) == []
 
 
-def test_outputs_have_the_version_and_those_of_older_releases_open_without() -> None:
+def test_outputs_open_with_a_version_and_without() -> None:
     old = serialize_outputs(
         StackOutputs[str]("x.test", "rabbitmq", "east", 1, {}, [], None, "ca", {}, {})
     )
@@ -48,7 +49,7 @@ def test_outputs_list_lost_regions_and_mark_passwords_secret() -> None:
 
     def program() -> None:
         estate = build(parse(dev_with_changes("dr/lost", ["west"])))
-        found.update(estate.exports(), declared=estate.outputs().lost)
+        found.update(estate.exports(), declared=get_internals(estate).outputs().lost)
 
     record(program)
     assert found["declared"] == ["west"]

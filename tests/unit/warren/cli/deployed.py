@@ -26,6 +26,8 @@ OUTPUTS = {
     "names": None,
     "ca": "",
     "users": {"monitoring": "x"},
+    "operators": {"east": {"monitoring": "x"}},
+    "version": "0.11.0",
 }
 
 
