@@ -18,8 +18,8 @@ from benchmarks.testbed import REGIONS, describe_machine
 from warren.lab.api import Lab
 from warren.lab.errors import LabError
 
-RELEASE = "064967aa"
-"""The commit of 0.7.0, with which this checkout is compared."""
+RELEASE = "14edfc7e"
+"""The commit of 0.11.0, with which this checkout is compared."""
 TEAMS = [f"team-{number}" for number in range(20)]
 
 
@@ -64,7 +64,7 @@ def compare_runs() -> None:
     )
     print(
         f"adding {len(TEAMS)} vhosts: {added:.0f} s, and {before:.0f} s with {RELEASE}; "
-        f"ratio {added / before:.2f} (aim: 0.4)"
+        f"ratio {added / before:.2f}"
     )
 
 

@@ -40,9 +40,8 @@ TO_ONE = {"replicas": 1, "accept_loss": ["brokers/east"]}
 class Newcomer:
     """`good` has the arguments of the last good program. Those of a single update are added to them."""
 
-    def __init__(self, site, release=None, **good):
+    def __init__(self, site, **good):
         self.site = site
-        self.release = release
         self.good = good
         self.queues = ["orders"]
         self.last_lines = ""
@@ -52,7 +51,7 @@ class Newcomer:
 
     def write_program(self, **arguments):
         program = _PROGRAM.format(arguments=self.good | arguments, queues=self.queues)
-        self.stack.write_text(program + self.last_lines, self.release)
+        self.stack.write_text(program + self.last_lines)
 
     def update(self, *, fails=False, **arguments):
         self.write_program(**arguments)

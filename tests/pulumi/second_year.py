@@ -47,13 +47,13 @@ def name_series(series):
 
 
 class SecondYear:
-    def __init__(self, lab, site, series="4.3", release=None):
-        self.lab, self.site, self.stack, self.release = lab, site, OwnStack(site, "shop"), release
+    def __init__(self, lab, site, series="4.3"):
+        self.lab, self.site, self.stack = lab, site, OwnStack(site, "shop")
         self.clusters, self.roles, self.is_monitored = {"east": name_series(series)}, None, False
 
     def write_program(self):
         permissions = dict.fromkeys(("configure", "write", "read"), "^(?!warren[.]).*")
-        self.stack.write_text(_PROGRAM.format(**vars(self), permissions=permissions), self.release)
+        self.stack.write_text(_PROGRAM.format(**vars(self), permissions=permissions))
 
     def update(self, region="east", *, fails=False, **arguments):
         self.clusters[region] |= arguments

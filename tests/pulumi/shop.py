@@ -49,7 +49,7 @@ secret = kubernetes.core.v1.Secret(
     string_data=shop.credentials("app", clusters["asia"]),
     opts=pulumi.ResourceOptions(parent=application, provider=providers["asia"]),
 )
-application.register_outputs({{"secret": {output}}})
+application.register_outputs({"secret": secret})
 """
 _PUBLISHERS = """
 for name, cluster in clusters.items():
@@ -68,13 +68,12 @@ class Shop:
         clusters: further arguments of each cluster.
         release: a checkout that the program imports in place of this one.
         has_application: whether the program has the other component.
-        has_resource_output: whether the other component has a resource among its outputs.
         has_publishers: whether each cluster has an application that publishes.
     """
 
     def __init__(self, lab, site, release=None):
         self.lab, self.site, self.release, self.stack = lab, site, release, OwnStack(site, "shop")
-        self.primary, self.standby, self.has_resource_output = "east", "west", True
+        self.primary, self.standby = "east", "west"
         self.has_application, self.has_publishers = True, False
         self.roles = {"primary": "east", "standby": ["west"], "epoch": 1}
         self.clusters = {"east": {}, "west": {}, "asia": {}}
@@ -83,8 +82,7 @@ class Shop:
 
     def write_program(self):
         permissions = dict.fromkeys(("configure", "write", "read"), "^(?!warren[.]|federation: ).*")
-        foreign = _FOREIGN.format(output="secret" if self.has_resource_output else "secret.id")
-        foreign = foreign if self.has_application else ""
+        foreign = _FOREIGN if self.has_application else ""
         foreign += application.PROGRAM + _PUBLISHERS if self.has_publishers else ""
         self.stack.write_text(
             _PROGRAM.format(**vars(self), permissions=permissions) + foreign, self.release

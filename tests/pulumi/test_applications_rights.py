@@ -1,4 +1,4 @@
-"""A stack of 0.8.0 with a linked witness is upgraded, after which applications have their own rights alone.
+"""In a stack with a linked witness, applications have their own rights alone.
 
 The tests build on one another, in their order.
 """
@@ -20,7 +20,6 @@ from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.small_team import UP, SmallTeam
 from tests.pulumi.team import STACK
-from tests.releases import COMMITS
 from tests.support.tutorials import sessions
 from warren.components.settings.models.topology.permissions import ALL_BUT_LINK_OBJECTS
 from warren.components.shared.client_settings import build_client_document
@@ -122,24 +121,16 @@ def team(tmp_path_factory):
     add_linked_witness(document["config"])
     without_aliases = json.loads(json.dumps(document))
     team.file.write_text(yaml.safe_dump(without_aliases))
-    team.run("git -c user.name=Test -c user.email=test@example.com commit -qam Today --allow-empty")
-    team.run(f"git checkout -q {COMMITS['0.8.0']} && pulumi stack init {STACK}")
+    team.run(f"pulumi stack init {STACK}")
     try:
         team.lab.up(VOTERS)
         team.run(UP)
-        team.run("git checkout -q -")
         team.read_outputs()
         wait_for_voters(team)
         sessions.leave_session_with_a_message(*describe_session(team, "east"))
         yield team
     finally:
         team.lab.down()
-
-
-def test_the_upgrade_keeps_the_lease_and_reads_no_role_in_the_applications_vhost(team):
-    assert count_role_consumers(team, "east")[FROM_WITNESS] == "1"
-    assert "Run one more update" in update_under_ledger(team)
-    poll_until(lambda: count_role_consumers(team, "east")[FROM_WITNESS] == "0")
 
 
 def test_an_update_disconnects_only_the_consumer_that_loses_its_right(team):

@@ -9,7 +9,7 @@ from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import Site, open_channel
 from tests.pulumi.shop import LEFT, Shop
 from tests.pulumi.small_team import UP, SmallTeam
-from tests.releases import COMMITS
+from tests.releases import BASELINE, COMMITS
 from warren.lab.api import Lab
 
 # ruff: noqa: F811 - the fixture
@@ -66,9 +66,11 @@ def test_a_failover_holds_a_larger_disk_and_too_much_memory_while_a_linked_clust
     shop.stack.assert_no_difference()
 
 
-def test_a_program_of_0_8_0_fails_over_by_its_first_update_and_is_then_upgraded(start_site):
+def test_a_program_of_the_last_release_fails_over_by_its_first_update_and_is_then_upgraded(
+    start_site,
+):
     lab, site = start_site("east", "west", "asia")
-    shop = Shop(lab, site, site.export_release(COMMITS["0.8.0"]))
+    shop = Shop(lab, site, site.export_release(COMMITS[BASELINE]))
     shop.deploy()
     backlog = shop.publish_backlog()
     with shop.keep_ledger():

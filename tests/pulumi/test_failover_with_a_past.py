@@ -1,4 +1,4 @@
-"""`pulumi up` fails over after switchovers and after a broken update, also where 0.7.0 could not."""
+"""`pulumi up` fails over after switchovers and after a broken update."""
 
 import pytest
 
@@ -10,27 +10,17 @@ from tests.pulumi.own_stacks import Site
 from tests.pulumi.shop import Shop
 from tests.pulumi.small_team import UP, SmallTeam
 from tests.pulumi.team import STACK
-from tests.releases import COMMITS
 from warren.lab.api import Lab
 
 # ruff: noqa: F811 - the fixture
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
 
-@pytest.fixture
-def old_shop(start_site):
-    lab, site = start_site("east", "west", "asia")
-    return Shop(lab, site, site.export_release(COMMITS["0.7.0"]))
-
-
-def test_a_program_that_another_component_has_blocked_is_upgraded_and_fails_over_and_back(old_shop):
-    (shop := old_shop).deploy()
-    assert "unknown resource" in shop.stack.pulumi("preview", fails=True)
+def test_a_program_fails_over_after_two_switchovers_and_a_broken_update_and_back(start_site):
+    shop = Shop(*start_site("east", "west", "asia"))
+    shop.deploy()
     backlog = shop.publish_backlog()
-    with shop.keep_ledger():
-        shop.release = None
-        shop.update()
-        shop.stack.await_healthy()
+    shop.stack.await_healthy()
     shop.stack.assert_no_difference()
 
     shop.switch_over()
@@ -68,23 +58,6 @@ def test_no_failback_opens_a_region_without_the_federation_that_it_has_missed(st
     shop.links = []
     shop.deploy()
     fail_back_after_a_new_link(shop)
-
-
-def test_the_upgrade_alone_ends_a_failover_of_0_7_0_that_a_broken_primary_has_blocked(old_shop):
-    shop = old_shop
-    shop.has_resource_output, shop.links = False, []
-    shop.deploy()
-    backlog = shop.publish_backlog()
-    shop.break_primary()
-    with pytest.raises(AssertionError, match="error: configured Kubernetes cluster is unreachable"):
-        shop.fail_over()
-
-    shop.release = None
-    shop.update()
-    poll_until(lambda: shop.read_status()["primary"] == "west")
-    shop.consume_backlog(backlog)
-    shop.apply_held_changes()
-    shop.stack.assert_no_difference()
 
 
 def test_a_stack_file_fails_over_after_two_switchovers_and_a_broken_update(

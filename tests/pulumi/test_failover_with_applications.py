@@ -14,7 +14,7 @@ from tests.pulumi.cleaner import NO_JOBS, delete_finished_jobs
 from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import OwnStack, open_channel, publish
-from tests.releases import COMMITS
+from tests.releases import BASELINE, COMMITS
 
 # ruff: noqa: F811 - the fixture
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
@@ -117,11 +117,11 @@ class Platform:
             return "expired" in str(error)
 
 
-def test_a_program_of_0_9_0_fails_over_unchanged_and_takes_the_option_with_nothing_replaced(
+def test_a_program_of_the_last_release_fails_over_unchanged_and_takes_the_option_with_nothing_replaced(
     start_site,
 ):
     platform = Platform(*start_site(*REGIONS), IS_PREPARED=False)
-    platform.deploy(platform.site.export_release(COMMITS["0.9.0"]))
+    platform.deploy(platform.site.export_release(COMMITS[BASELINE]))
     before = {region: platform.list_own_uids(region) for region in REGIONS}
     assert [len(uids) for uids in before.values()] == [3, 3]
 

@@ -12,7 +12,6 @@ from tests.pulumi.own_labs import start_site  # noqa: F401
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
-RELEASE_0_8 = "8d7e81a3"
 WRONG_PASSWORD = """
 partner = mq.ExternalBroker("partner", uri=east.uri, ca=east.ca, user="app", password="wrong")
 mq.FederationLink("in", source=partner, target=east, vhost=shop, exchanges="^orders$")
@@ -75,27 +74,6 @@ def test_a_late_node_a_wrong_image_a_wrong_password_and_a_kept_queue_are_named(s
         user.queues.remove("spare")
         assert "KEPT queue" in user.update()
         assert user.list_pods() == pods
-
-
-def test_what_0_8_has_left_of_a_region_recovers_by_the_revert(site):
-    user = Newcomer(site, site.export_release(RELEASE_0_8), **THREE)
-    user.update()
-    with user.keep_messages():
-        user.update(storage_class="Premium_LRS", fails=True)
-        assert not site.kubectl("east", "get", "statefulsets", "--output", "name")
-        user.release = None
-        user.update()
-
-
-def test_brokers_that_0_8_has_stopped_in_an_alarm_come_back_by_the_revert(site):
-    user = Newcomer(site, site.export_release(RELEASE_0_8), **THREE)
-    user.update()
-    with user.keep_messages():
-        user.raise_alarm()
-        with user.start_update(**TO_ONE):
-            poll_until(lambda: len(user.list_pods()) == 1)
-        user.release = None
-        user.update()
 
 
 def kill_removal_and_revert(user):

@@ -7,8 +7,6 @@ import pytest
 
 from tests.pulumi.conftest import needs_pulumi, quiet
 from tests.pulumi.rendered_stacks import Stack
-from tests.releases import COMMITS
-from tests.support.paths import ROOT
 from tests.support.refactorings import (
     EAST,
     HARMLESS,
@@ -21,7 +19,6 @@ from tests.support.refactorings import (
     WEST,
 )
 from warren.deploy.engines.pulumi.engine import PulumiEngine
-from warren.plan.comparison.versions import checkout
 
 pytestmark = [pytest.mark.engine, needs_pulumi]
 
@@ -122,18 +119,6 @@ def test_a_cluster_does_not_follow_a_provider_to_another_kubernetes_cluster(depl
     assert "would be created anew" in stack.up('cluster("east", on("west"))', fails=True)
     assert stack.list_objects() == objects
     stack.up('cluster("east", on("west"), accept_loss=["region/east"])')
-
-
-def test_a_stack_of_the_release_without_safeguards_is_guarded_and_can_be_renamed(tmp_path):
-    stack = Stack(tmp_path)
-    stack.create()
-    with checkout(ROOT, COMMITS["0.6.0"]) as release:
-        stack.up(EAST, PYTHONPATH=str(release))
-    assert not any(one.get("protect") for one in stack.read_state())
-    before = [one for one in stack.list_objects() if "BEGIN" in one and "Secret" not in one]
-    assert "the brokers of east" in stack.up('estate("estate", namespace="other")', fails=True)
-    stack.up(RENAMED)
-    assert set(before) <= set(stack.list_objects())
 
 
 def test_warren_down_deletes_a_component_that_is_protected_only_by_default(make_project):

@@ -2,12 +2,11 @@
 
 import pytest
 
-from tests.lab.waiting import poll_until
 from tests.pulumi import second_year as steps
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.ledger import publish_all_along
 from tests.pulumi.own_labs import start_site  # noqa: F401
-from tests.pulumi.own_stacks import consume, name_messages, publish
+from tests.pulumi.own_stacks import consume
 from warren.lab.monitoring import MONITORING
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
@@ -36,30 +35,12 @@ def test_no_confirmed_message_is_lost_in_a_clusters_second_year(start_site):  # 
     print(f"east has all {len(ledger.confirmed)} confirmed orders")
 
 
-def test_leftovers_of_0_7_and_drift_are_repaired_and_a_clients_queue_alerts(start_site):  # noqa: F811
+def test_drift_is_repaired_and_a_clients_queue_alerts(start_site):  # noqa: F811
     lab, site = start_site("east", images=[MONITORING])
-    year = steps.SecondYear(lab, site, release=site.export_release("064967aa"))
-    year.deploy()
-    publish(year.users["east"], "east", "orders", "", bodies := name_messages("early"))
-    year.update(replicas=3)
-    year.update(storage="2Gi", cookie_generation=2)
-    said = year.stack.warren("status", fails=True)
-    assert "has 1 of 3 members" in said
-    assert "smaller than the declared 2Gi" in said
-    site.kubectl("east", "delete", "pod", "rabbitmq-2")
-    poll_until(
-        lambda: (
-            "Invalid challenge reply"
-            in site.kubectl("east", "logs", "rabbitmq-0", "-c", "rabbitmq")
-        )
-    )
-
-    year.release, year.is_monitored = None, True
-    year.write_program()
-    year.stack.update_without_loss()
-    year.assert_shape(3, "2Gi")
+    year = steps.SecondYear(lab, site)
+    year.is_monitored = True
+    year.deploy(replicas=3, storage="2Gi")
     year.stack.assert_no_difference()
-    consume(year.users["east"], "east", "orders", bodies)
     steps.fill_client_queues(year)
     steps.repair_drift(year)
     steps.await_client_alerts(year)

@@ -8,10 +8,10 @@ from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.ledger import publish_all_along
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import OwnStack, consume, name_messages, publish
+from tests.releases import BASELINE, COMMITS
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
-RELEASE = "c30f04ab"
 REFUSED = re.compile("not_allowed|access_refused|limit|closed to", re.IGNORECASE)
 
 HEAD = """
@@ -70,10 +70,9 @@ def test_a_running_cluster_gets_a_standby_and_a_link_and_fails_over_and_back(sta
     def list_revisions():
         return site.kubectl("east", "get", "controllerrevisions", "-o", "name").split()
 
-    stack.write_text(HEAD + ALONE + SHOP, site.export_release(RELEASE))
+    stack.write_text(HEAD + ALONE + SHOP, site.export_release(COMMITS[BASELINE]))
     stack.up()
     first = stack.read_outputs()["credentials"]["east"]
-    assert "rabbitmq-estate" not in site.kubectl("east", "get", "secrets", "-o", "name")
     with publish_all_along({"east": first["shop"]}, "orders", "new") as ledger:
         ledger.await_confirms("east", 100)
         users = update(FIRST_ROLES, SHOP)

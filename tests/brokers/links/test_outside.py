@@ -21,6 +21,7 @@ from tests.erlang.toolchain import toolchain
 from tests.monitoring import promtool
 from tests.releases import COMMITS
 from tests.support import outside_links as programs
+from tests.support.baseline import update_by_baseline
 from tests.support.outside_links import federate, fetch, send
 from warren.components.state.deployed import DeployedState
 from warren.values import reveal_secrets
@@ -96,6 +97,10 @@ class Site:
         self.update = self.update.prepare_next().run(self._write_program(links))
         self._run_jobs()
 
+    def deploy_by_baseline(self, links):
+        self.update = update_by_baseline(self.update, self._write_program(links))
+        self._run_jobs()
+
     def _write_program(self, links):
         uri = f"amqp://{HOST}:{self.network.port}"
         return programs.write_program(self.form, links, uri=uri, vhost=VHOST)
@@ -169,6 +174,7 @@ def upgrade_under_a_ledger(site):
         ]
         try:
             wait_until(lambda: min(len(sent), len(fetched)) > 100)
+            site.deploy_by_baseline(RELEASED)
             site.deploy(RELEASED)
         finally:
             stop.set()

@@ -19,7 +19,7 @@ from tests.lab.kube import delete_pod, region_cluster, run_in_broker
 from tests.lab.messaging import VHOST, Estate
 from tests.lab.releases.commands import read_outputs, warren
 from tests.lab.waiting import poll_until
-from tests.releases import COMMITS
+from tests.releases import BASELINE, COMMITS
 from tests.support.dev import config_without_monitoring
 from warren.clients.objects import ObjectRef
 from warren.clients.stack.region import LiveRegion, api_path
@@ -95,7 +95,7 @@ class Linked(Estate):
 def own_estate(tmp_path_factory, refusals_are_expected):
     found = Linked(tmp_path_factory.mktemp("changes"))
     try:
-        with checkout(ROOT, COMMITS["0.6.0"]) as old:
+        with checkout(ROOT, COMMITS[BASELINE]) as old:
             found.deploy(FOLLOWING, code=old)
             found.outputs = read_outputs(old, found.directory)
         yield found

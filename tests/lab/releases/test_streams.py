@@ -15,7 +15,7 @@ from tests.lab.replication.estate import QUORUM, STREAM, Replicated, consume_all
 from tests.lab.replication.messages import make_bodies
 from tests.lab.replication.readers import StreamRegion
 from tests.lab.waiting import poll_until
-from tests.releases import COMMITS
+from tests.releases import BASELINE, COMMITS
 from tests.support.stream_client import Stream
 from warren.clients.stack.queues import SMALLEST_JUMP
 from warren.components.shared.stack_outputs import parse_stack_outputs
@@ -56,6 +56,7 @@ def test_reader_gets_exactly_its_backlog_after_an_upgrade_and_a_switchover(tmp_p
         with publishing_to(stack, "orders", QUORUM) as confirmed:
             wait_for_more({"orders": confirmed}, 20)
             warren(old, tmp_path, "backup", stack="roles")
+            stack.deploy(exits.enter_context(checkout(ROOT, COMMITS[BASELINE])))
             stack.deploy(ROOT)
             wait_for_more({"orders": confirmed}, 20)
         assert json.loads(stack.run("backup", "verify", "--json"))["queues"]
@@ -89,6 +90,7 @@ def test_stream_that_has_jumped_keeps_its_offsets_through_an_upgrade_and_a_switc
         log.store_after(east, body)
         with publishing_to(stack, log.name, STREAM) as confirmed:
             wait_for_more({log.name: confirmed}, 20)
+            stack.deploy(exits.enter_context(checkout(ROOT, COMMITS[BASELINE])), epoch=3)
             stack.deploy(ROOT, epoch=3)
             wait_for_more({log.name: confirmed}, 20)
         in_east = log.read(east, remembered)
