@@ -96,5 +96,5 @@ def find_exposed_queues(links: Sequence[LinkBase], topology: Topology) -> Iterat
             ("topology", "vhosts", vhost_name, "queues", name),
             "has the name of a federated exchange, so the link's user could read and purge this queue; "
             f"name a new queue otherwise, such as {name}.work. To keep the name, write "
-            "exposed_to_links: true for the queue",
+            "exposed_to_links: true for the queue (docs/security.md#a-queue-named-like-a-linked-exchange)",
         )
