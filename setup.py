@@ -12,17 +12,15 @@ from setuptools import find_packages, setup
 from setuptools.command.build_py import build_py
 
 FOLDERS = ("components", "lab", "policies", "docs", "schema")
-OLD_IMPORTS = "warren-old-imports.pth"
 WORKFLOWS = ("pulumi", "preview", "comment", "up", "drift", "renew", "failover")
 FOR_NEW_PROJECTS = ("requirements.txt", *(f".github/workflows/{name}.yaml" for name in WORKFLOWS))
 
 
 class BuildWithLooseFiles(build_py):
-    """Adds the file that lets programs import `components`, and those that new projects get."""
+    """Adds the files that new projects get."""
 
     def run(self) -> None:
         super().run()
-        self.copy_file(OLD_IMPORTS, str(Path(self.build_lib) / OLD_IMPORTS))
         for name in FOR_NEW_PROJECTS:
             target = Path(self.build_lib) / "warren" / name
             self.mkpath(str(target.parent))

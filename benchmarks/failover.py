@@ -232,7 +232,7 @@ NOT_PASSED = 4
 
 def measure_drill(pair: RegionPair, to: str, rate: int) -> str:
     """Runs a drill to a region and back under load, and returns a line with what applications saw."""
-    change = ("drill", "--to", to, "--rate", str(min(rate, 1000)), "--seconds", "5")
+    change = ("drill", "--to", to, "--rate", str(min(rate, 1000)), "--duration", "5")
     _wait_until(
         120, lambda: not _drill_blockers(pair, change), "a planned change has something in its way"
     )

@@ -58,7 +58,7 @@ for name, cluster in zip(names, clusters) if config.get_bool("applications") els
     namespace = Namespace(f"orders-{name}", metadata={"labels": {"warren/client": "true"}}, opts=opts)
     inside = {"namespace": namespace.metadata.name}
     Secret(f"login-{name}", metadata=inside, string_data=shop.credentials("shop", cluster), opts=opts)
-pulumi.export("peers", {cluster.region: cluster.peer for cluster in clusters})
+pulumi.export("peers", {name: cluster.peer for name, cluster in zip(names, clusters)})
 pulumi.export("client", shop.credentials("shop", clusters[0])["client.json"])
 """
 _MAKE_CA = (

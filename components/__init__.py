@@ -58,10 +58,3 @@ if not TYPE_CHECKING:  # a type checker would take any misspelt name for one of 
         if name not in _MODULES:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         return getattr(import_module(f"warren.components.{_MODULES[name]}"), name)
-
-
-if __name__ == "components":
-    # Imported by the folder's name in a checkout. A second copy of each class would not equal the first.
-    from warren.old_imports import alias_components
-
-    alias_components()

@@ -1481,12 +1481,6 @@ class TlsArgs(TypedDict, total=False):
     """`warren renew` and `up` renew certificates that expire within this time, without a restart of the
     brokers. Default: `"90d"`."""
 
-    nodes_ca: Literal["region", "both"]
-    """CA that a region's brokers trust for inter-node TLS: the region's own, or also the stack's. `both`
-    is only for the one `up` that upgrades from a release that used the stack's CA: meanwhile any
-    certificate of the stack, together with the Erlang cookie, can join the cluster. Default:
-    `"region"`."""
-
 
 class TopicPermissionArgs(TypedDict, total=False):
     """Regular expressions on the routing keys that a user may use with a topic exchange, in addition to

@@ -61,8 +61,6 @@ class ApiServer:
     ) -> bytes | None:
         try:
             tls = ssl.create_default_context(cafile=self.pki / "ca.crt")
-            # The certificates of a lab that an earlier release has started lack key identifiers.
-            tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
             tls.load_cert_chain(self.pki / "admin.crt", self.pki / "admin.key")
             headers = {"Content-Type": "application/apply-patch+yaml"} if body else {}
             with urllib3.HTTPSConnectionPool(

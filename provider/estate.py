@@ -32,7 +32,7 @@ class Estate(pulumi.ComponentResource):
         args = parse_estate_arguments(name, arguments, opts)
         refuse_empty_passphrase(args.settings)
         super().__init__("warren:index:Estate", name, None, opts)
-        # By `args`, so that what an earlier release has deployed keeps its providers.
+        # By `args`, so that the providers in the state stay: see `keep_deployed_providers`.
         estate = components.Estate(name, args, pulumi.ResourceOptions(parent=self))
         found = get_internals(estate).outputs()
         outputs: dict[str, pulumi.Input[Any]] = {

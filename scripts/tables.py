@@ -19,8 +19,6 @@ def render_key_rows(model: Json, page: str = "") -> Iterator[str]:
     """
     required = set(cast("list[str]", model.get("required", [])))
     for key, field in cast("Json", model["properties"]).items():
-        if field.get("deprecated"):
-            continue
         default = "**required**" if key in required else _format_default(field)
         yield format_row(f"`{key}`", _format_type(field, page), default, describe_key(field))
 

@@ -1,16 +1,13 @@
 """The `warren` command, with a folder for each heading of its help; docs/architecture.md shows the layers."""
 
-# ruff: noqa: PTH112, PTH120 - each start of Python loads this file (old_imports.py), and pathlib is slow
-import os
+from pathlib import Path
 
-from warren import old_imports as old_imports
+_FOLDER = Path(__file__).resolve().parent
 
-_FOLDER = os.path.dirname(os.path.realpath(__file__))
-
-IS_CHECKOUT = not os.path.isdir(f"{_FOLDER}/docs")
+IS_CHECKOUT = not (_FOLDER / "docs").is_dir()
 """Whether this is a checkout: the wheel has the documentation inside the package."""
 
 # In a checkout, `components`, `lab` and `policies` here are symbolic links to the folders beside this one.
 # On Windows git may write them as plain files.
-if not os.path.isdir(f"{_FOLDER}/components"):
-    __path__.append(os.path.dirname(_FOLDER))
+if not (_FOLDER / "components").is_dir():
+    __path__.append(str(_FOLDER.parent))

@@ -30,7 +30,6 @@ from warren.components.regions.estate_settings import (
 from warren.components.regions.running_context import build_context
 from warren.components.settings.keywords.providers import find_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
-from warren.components.settings.load import complete_settings
 from warren.components.settings.models.arguments import EstateArguments
 from warren.components.settings.rules.primary_links import can_follow_primary
 from warren.components.settings.validation.model import Model
@@ -108,8 +107,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         """Creates all regions.
 
         Args:
-            args: instead of the keyword arguments, for the stack file's program and those of earlier
-                releases.
+            args: instead of the keyword arguments, for warren's own programs.
             providers: your provider for each region, and under `naming` for the DNS zone. A region on an
                 existing cluster takes a Kubernetes provider in place of `context`. A cloud's provider in
                 `opts` serves all other regions of that cloud.
@@ -205,7 +203,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
     def exports(self) -> dict[str, Input[Any]]:
         """Returns the outputs to export, by their names; all passwords are secret.
 
-        `users` also has the primary's operators, for programs from before each region had different ones.
+        `users` also has the primary's operators.
         """
         exported: dict[str, Any] = serialize_outputs(self._internals.outputs())
         exported["users"] |= self._internals.users.operators[self._args.settings.dr.primary]
@@ -216,12 +214,11 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
 def _complete_args(
     args: EstateArgs, identity: Identity, opts: pulumi.ResourceOptions | None
 ) -> EstateArgs:
-    """Fits the arguments of a stack file, or of an earlier release's program, to what is deployed."""
+    """Fits the arguments of a stack file, or of another language's program, to what is deployed."""
     context = keep_deployed_providers(args.context, opts)
     if context.prefix == f"{identity.given_name}-":
         context = replace(context, prefix=f"{identity.name}-")
-    settings = complete_settings(args.settings, context.stack, context.project)
-    return replace(args, context=context, settings=settings)
+    return replace(args, context=context)
 
 
 def _check_passwords(name: str, args: EstateArgs, passwords: Secrets) -> EstateArgs:

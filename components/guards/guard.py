@@ -16,7 +16,6 @@ from warren.components.hold.config_roles import check_config_roles
 from warren.components.hold.needed_definitions import choose_definitions
 from warren.components.hold.outage import declare_roles
 from warren.components.settings import Settings
-from warren.components.settings.load import complete_settings
 from warren.components.shared.argument_names import Wording, use_wording
 from warren.components.shared.context import Context
 from warren.components.state.claims import RefusedError, explain_error, get_claims
@@ -53,7 +52,6 @@ def guard_update(
     Raises:
         RefusedError: the update would destroy something that is not accepted, or can't do what it says.
     """
-    settings = complete_settings(settings, context.stack, context.project)
     with _guard(context, settings, None, accepted, live_role) as options:
         yield options
 

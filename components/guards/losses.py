@@ -88,7 +88,6 @@ def find_losses(deployed: DeployedResources, planned: _Plan) -> Iterator[Loss]:
             yield from _find_link_certificate_loss(key, planned)
         if new is not None and is_broker(key, outputs):
             yield from _find_broker_losses(key, deployed, planned)
-            yield from _find_storage_class_loss(key, deployed, planned)
 
 
 def is_broker(key: ResourceKey, outputs: _Outputs) -> bool:
@@ -224,7 +223,7 @@ def _find_unchanged_volumes(region: str, outputs: _Outputs, new: PlannedResource
     if None in declared or is_first_update_unfinished(region):
         return
     (size, _, class_), (new_size, _, new_class) = (text.partition(", ") for text in declared)
-    # Releases up to 0.7.0 may have deployed a larger size that no volume has.
+    # The state of a stack that began before 0.8.0 may have a larger size than any volume.
     claimed = read_property(
         outputs, "spec", "volumeClaimTemplates", 0, "spec", "resources", "requests", "storage"
     )
@@ -239,36 +238,6 @@ def _find_unchanged_volumes(region: str, outputs: _Outputs, new: PlannedResource
         )
     elif new_class not in ("", class_):
         yield Loss(None, f"{region}: the brokers' volumes can't change to {new_class}. {remedy}")
-
-
-def _find_storage_class_loss(
-    brokers: ResourceKey, deployed: DeployedResources, planned: _Plan
-) -> Iterator[Loss]:
-    """Yields a loss if the storage class would be replaced in the state of a release without the series
-    annotation. There the brokers' spec depends on the class, so Pulumi would replace both.
-    """
-    if read_property(deployed[brokers], "metadata", "annotations", SERIES_ANNOTATION):
-        return
-    for key in deployed.keys() & planned.keys():
-        if (key.type, key.name) == (_CLASS, brokers.name) and _is_class_replaced(
-            deployed[key], planned[key]
-        ):
-            yield Loss(
-                f"region/{key.name}",
-                f"{key.name}: the brokers' StatefulSet would be replaced with its storage class"
-                f"{_cite_keys('storage')}, and all brokers would stop at once. Run one update with this "
-                "release before that change",
-            )
-
-
-def _is_class_replaced(outputs: _Outputs, new: PlannedResource) -> bool:
-    current, wanted = (
-        read_fields(read_property(side, "parameters")) for side in (outputs, new.inputs)
-    )
-    names = [name for name in {*current, *wanted} if f"parameters.{name}" not in new.ignored]
-    return _has_changed(
-        outputs.get("reclaimPolicy"), read_property(new.inputs, "reclaimPolicy")
-    ) or any(name not in wanted or _has_changed(current.get(name), wanted[name]) for name in names)
 
 
 def list_shrinking_regions(deployed: DeployedResources, planned: _Plan) -> Iterator[str]:

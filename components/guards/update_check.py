@@ -12,7 +12,6 @@ import pulumi
 
 from warren.components.guards import definitions
 from warren.components.guards.acceptance import Acceptance, describe_unneeded, refuse_unaccepted
-from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliases
 from warren.components.guards.authority import (
     find_authority_change,
     find_given_authority_change,
@@ -142,9 +141,6 @@ class UpdateCheck:
         self._planned[key] = PlannedResource(
             args.resource, args.props, opts.ignore_changes or (), opts.parent, opts.provider
         )
-        # A failover has held the entry by the aliases that it came with.
-        if args.type_ in ACCESS_TYPES and not get_outage().is_failover:
-            return correct_aliases(args, key, self._deployed)
         if parent is not None:
             return self._lost.disconnect_provider(args) or self._transform_child(args, key, parent)
         self._roots.add(args.type_)

@@ -74,7 +74,10 @@ def _list_unfinished_instances(state: DeployedState) -> Iterator[str | None]:
 
 
 def _find_instance_by_provider(state: DeployedState, urn: str) -> str | None:
-    """Returns the region of a placeholder of 0.10.0, which has no label. Its provider has that name."""
+    """Returns the region of a placeholder without a label, by the name of its provider.
+
+    The state has such placeholders for a region that has been lost since 0.10.0.
+    """
     record = state.records.get(urn)
     return state.find_instance(record.provider.removesuffix(STAND_IN)) if record else None
 

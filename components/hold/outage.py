@@ -7,7 +7,6 @@ of the promotion or a command has seen the new primary open.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Collection
 from dataclasses import dataclass, field
 
@@ -176,12 +175,7 @@ def _parse_epoch(roles: str | None) -> int:
 
 def _read_opened_epoch(state: DeployedState, region: str) -> int:
     """Returns the last epoch at which a promotion's Job has seen a region open; 0 if there is none."""
-    if (receipt := read_receipt(state, PROMOTION, region)) is not None:
-        return _parse_epoch(receipt)
-    # Releases up to 0.9.0 have only the text for the operator.
-    summary = state.find_component(PROMOTION, region).get(SUMMARY) or ""
-    found = re.search(r"by the failover to epoch (\d+)", str(summary))
-    return int(found[1]) if found else 0
+    return _parse_epoch(read_receipt(state, PROMOTION, region))
 
 
 def _needs_repair(state: DeployedState, region: str) -> bool:

@@ -81,7 +81,7 @@ class ExternalParameters:
                     f"{side}-protocol": "amqp10",
                     f"{side}-uri": self._build_amqp_1_0_uri(end.external, end.vhost),
                     f"{side}-address": end.address,
-                    # Earlier releases declare nothing by AMQP 1.0, and refuse the key.
+                    # Earlier releases of RabbitMQ declare nothing by AMQP 1.0, and refuse the key.
                     f"{side}-predeclared": self.broker.is_at_least(4, 2) or None,
                 }
             remote_vhost = end.vhost or vhost

@@ -64,7 +64,7 @@ class Firewall:
                 return [text for _, text in validate_firewall(settings, region, more)]
 
         excess = list_problems(len(added))
-        # Up to 0.9.0 a region did not admit its peers' private networks, and no new rule stops a failover.
+        # Deployed regions may not admit their peers' private networks yet, and no rule may stop a failover.
         if not get_outage().lost:
             self._parser.refuse(("allowed_sources", text) for text in excess)
         for text in excess:

@@ -79,24 +79,8 @@ def validate_values(
     values: Mapping[str, Any], stack: str, project: str
 ) -> tuple[Settings, Iterable[Finding]]:
     """Returns the settings, and what is wrong with them. If anything is, they are incomplete."""
-    settings, findings = validate_settings(merge_common_broker(rename_old_keys(values)))
-    return settings.mark_as_parsed(), findings or validate_name_lengths(settings, stack, project)
-
-
-def complete_settings(settings: Settings, stack: str, project: str) -> Settings:
-    """Returns settings as `parse` does, also if a program has constructed them.
-
-    The constructor knows neither the rules between sections, nor what follows from them.
-
-    Raises:
-        SettingsError: with each wrong key and what to write instead.
-    """
-    if settings.is_parsed:
-        return settings
-    values = settings.model_dump(by_alias=True, exclude_unset=True, serialize_as_any=True)
-    for link, given in zip(values.get("links", ()), settings.links, strict=False):
-        link["kind"] = given.kind  # a link's class says it, and need not be told
-    return parse(values, stack, project)
+    settings, findings = validate_settings(merge_common_broker(values))
+    return settings, findings or validate_name_lengths(settings, stack, project)
 
 
 def merge_common_broker(values: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -126,27 +110,6 @@ def _merge_values(common: Any, own: Any) -> Any:
         return own
     result = cast("dict[str, Any]", common)
     return result | {key: _merge_values(result.get(key), value) for key, value in own.items()}
-
-
-RENAMED_KEYS: Mapping[tuple[str, str], str] = {("dr", "alone"): "without_quorum"}
-"""New keys by section and old key."""
-
-
-def rename_old_keys(values: Mapping[str, Any]) -> dict[str, Any]:
-    """Returns the values under the current keys. If a file has both keys, the old one stays and is refused as
-    unknown."""
-    result = dict(values)
-    for (part, old), new in RENAMED_KEYS.items():
-        section = result.get(part)
-        if isinstance(section, dict) and old in section and new not in section:
-            keys = cast("dict[str, Any]", section)
-            result[part] = {new if key == old else key: value for key, value in keys.items()}
-    return result
-
-
-def list_deprecated_keys(part: str) -> Iterator[tuple[str, str]]:
-    """Yields the old and new keys of a section, for the JSON schema."""
-    return ((old, new) for (place, old), new in RENAMED_KEYS.items() if place == part)
 
 
 INVALID_CHARACTERS = re.compile("[\0\ud800-\udfff]")

@@ -169,7 +169,7 @@ class LinkMonitoring:
 
 
 def _convert_to_tuple(item: Mapping[str, Any], key: str) -> dict[str, Any]:
-    """Converts the list under `key` to a tuple; an empty one if an earlier release did not write the key."""
+    """Converts the list under `key` to a tuple; an empty one if a stored record lacks the key."""
     return {**item, key: tuple(item.get(key, ()))}
 
 

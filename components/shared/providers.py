@@ -15,8 +15,8 @@ def find_given_provider(
 ) -> pulumi.ProviderResource | None:
     """Returns the caller's provider of a package; None if the component has to create one.
 
-    Releases up to 0.5.0 ignored the caller's providers. What such a program has deployed keeps warren's own
-    provider, with a warning, since the caller's may lead to another account.
+    What the state has under warren's own provider keeps it, with a warning, since the caller's may lead to
+    another account.
 
     Args:
         component: a component that has been registered, and names its own provider like itself.
@@ -28,8 +28,7 @@ def find_given_provider(
         return given
     pulumi.log.warn(
         f"{name} was deployed by warren's own {package} provider, so your provider "
-        f"'{given.pulumi_resource_name}' is not used for it. To use yours, pass the settings to Estate as "
-        "keyword arguments: see docs/upgrading.md",
+        f"'{given.pulumi_resource_name}' is not used for it",
         component,
     )
     return None

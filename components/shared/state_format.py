@@ -7,6 +7,7 @@ FORMAT_OUTPUT = "state_format"
 
 FLOOR = "warren 0.11.0 (commit 14edfc7e)"
 """The oldest release whose stacks this one takes over."""
+FLOOR_VERSION = (0, 11)
 OLDER_REMEDY = (
     f"Install {FLOOR}, and run `up` with no region lost until it asks for no further update. Then upgrade "
     "(docs/upgrading.md#from-older-releases). If you need a failover now, use the release that has deployed "

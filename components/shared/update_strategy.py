@@ -10,8 +10,7 @@ STRATEGY_ANNOTATION = "warren.dev/update-strategy"
 
 
 def read_update_strategy(stateful_set: Mapping[str, Any]) -> str:
-    """Returns the declared strategy. Releases up to 0.6.0 have it in the spec."""
+    """Returns the declared strategy."""
     metadata: Mapping[str, Any] = stateful_set.get("metadata") or {}
     annotations: Mapping[str, str] = metadata.get("annotations") or {}
-    own: Mapping[str, str] = stateful_set["spec"].get("updateStrategy") or {}
-    return annotations.get(STRATEGY_ANNOTATION, own.get("type", "RollingUpdate"))
+    return annotations.get(STRATEGY_ANNOTATION, "RollingUpdate")

@@ -50,8 +50,6 @@ from warren.components.state.unfinished import Unfinished, guess_unfinished, par
 
 _DEFINITIONS = "definitions.json"
 _PROVIDERS = "pulumi:providers:"
-_CLOUDS = {f"warren:clouds:{name}Cloud" for name in ("Aws", "Azure", "Gcp")}
-"""The components that had providers of their own in releases up to 0.5.0, if not below an estate."""
 _EXPORT_SECONDS = 300
 _UNFINISHED_SECONDS = 60
 _REASONS_TO_EXPORT = (
@@ -210,10 +208,10 @@ def _warn_of_old_cli() -> None:
 
 
 def keep_deployed_providers(context: Context, opts: pulumi.ResourceOptions | None) -> Context:
-    """Returns the context for a program of a release that ignored the caller's providers."""
+    """Returns the context with warren's own providers in the state, whose resources must stay with them."""
     may_have_providers = opts is not None and (opts.providers or opts.provider or opts.parent)
     state = read_state_once() if may_have_providers else None
-    keys = state.select_below({ESTATE, *_CLOUDS}) if state else {}
+    keys = state.select_below({ESTATE}) if state else {}
     own = {
         (key.type.removeprefix(_PROVIDERS), key.name)
         for key in keys

@@ -58,7 +58,7 @@ def void_receipt_if_postponed(receipt: str, document: core.v1.Secret) -> pulumi.
 
 
 def read_receipt(state: DeployedState, type_: str, name: str) -> str | None:
-    """Returns a component's receipt; None if a release up to 0.9.0 has deployed the component."""
+    """Returns a component's receipt; None if no update has completed the component yet."""
     return state.find_component(type_, name).get(RECEIPT)
 
 

@@ -303,8 +303,8 @@ def _can_delete_first(job: str) -> bool:
     """Returns whether Pulumi may delete a Job before it creates the next.
 
     Otherwise an update that fails leaves the old Job to be deleted by the caller's provider, which can't do
-    that once the region is lost. But up to 0.7.0 applications' Secrets depended on the Job, and Pulumi would
-    delete those with it.
+    that once the region is lost. But in a region that has been lost since 0.7.0, the state has applications'
+    Secrets depend on the Job, and Pulumi would delete those with it.
     """
     state = get_known_state()
     urn = state.objects.get(ResourceKey((OWNED_DEFINITIONS, JOB_TYPE), job))

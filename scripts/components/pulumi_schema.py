@@ -208,7 +208,7 @@ _ESTATE_OUTPUTS: Mapping[str, Json] = {
     },
     "users": {
         **_map_of(_STRING),
-        "description": "The same as `passwords`, by its earlier name; secret.",
+        "description": "The same as `passwords`; secret.",
     },
 }
 

@@ -14,6 +14,7 @@ from tests.releases import COMMITS
 from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, reduce_description
 from tests.releases.upgrades import STACKS, plan_upgrade
 from warren.components.settings.models.clouds import registry
+from warren.errors import WarrenError
 from warren.plan.comparison.compare import Comparison, compare_descriptions
 from warren.plan.comparison.versions import checkout, describe_in_subprocess
 
@@ -77,6 +78,14 @@ def test_upgrade_of_an_example_destroys_only_jobs_and_programs(
 ) -> None:
     files = [KEPT / release / "stacks" / f"Pulumi.{stack}.yaml"]
     assert list_destroyed(compare_with_release(release, stack, files, tmp_path)) == []
+
+
+def test_a_comparison_with_a_commit_before_the_baseline_says_that_it_is_too_old() -> None:
+    with (
+        checkout(ROOT, COMMITS["0.10.0"]) as earlier,
+        pytest.raises(WarrenError, match=r"v10 has a warren before 0\.11\.0.*14edfc7e"),
+    ):
+        describe_in_subprocess(earlier, "dev", "v10", SALT, registry.address_types())
 
 
 def test_todays_policies_judge_the_components_of_the_last_release() -> None:

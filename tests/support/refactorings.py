@@ -6,6 +6,7 @@ import pulumi_kubernetes as kubernetes
 from pulumi import Alias, ResourceOptions
 
 import warren.components as mq
+from warren.components.shared.internals import get_internals
 
 SOURCES = ["10.0.0.0/8"]
 

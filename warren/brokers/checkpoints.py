@@ -16,8 +16,7 @@ RESTART = "restart"
 FORGET = "forget"
 """This checkpoint has the `broker`, and the UID of its old `claim`."""
 UPGRADE = "upgrade"
-"""This checkpoint has the `image`, and the stack file's earlier `values`. Up to 0.7.0 it also had the
-region's earlier `update_strategy`."""
+"""This checkpoint has the `image`, and the stack file's earlier `values`."""
 STATEFUL_SET = "statefulset"
 """This checkpoint is the StatefulSet with its new claim template."""
 

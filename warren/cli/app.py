@@ -7,7 +7,6 @@ import sys
 import threading
 import traceback
 from collections.abc import Callable
-from functools import partial
 from pathlib import Path
 from typing import Annotated
 
@@ -31,7 +30,6 @@ from warren.cli.import_ import import_
 from warren.cli.init import init
 from warren.cli.load import load
 from warren.cli.migrate import migrate
-from warren.cli.old_names import current_flag
 from warren.cli.outputs import outputs
 from warren.cli.pause import pause, resume
 from warren.cli.plan import plan, preview
@@ -100,7 +98,6 @@ def _add_command(command: Callable[..., None], heading: str) -> None:
         name,
         cls=RecordingCommand,
         rich_help_panel=heading,
-        context_settings={"token_normalize_func": partial(current_flag, name)},
     )(command)
 
 

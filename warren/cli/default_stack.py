@@ -54,13 +54,7 @@ def choose_stack(directory: Path) -> StackChoice:
             if len(stacks) == 1
             else StackChoice(DEV)
         )
-    obstacle = _describe_obstacle(selected)
-    # Earlier releases take the only stack of an own program, so scripts rely on it.
-    is_only = len(stacks) == 1 and read_own_project(directory, stacks[0]) is not None
-    if is_only and (obstacle or selected.stack != stacks[0]):
-        other = obstacle[0] if obstacle else f"{selected.reference} is {_describe_origin(selected)}"
-        return StackChoice(stacks[0], f"the project's only one. {other}")
-    if obstacle:
+    if obstacle := _describe_obstacle(selected):
         raise WarrenError(f"{obstacle[0]}.", obstacle[1], 2)
     check_stack_name(selected.stack)
     full_name = "" if selected.reference == selected.stack else f" as {selected.reference}"

@@ -14,37 +14,6 @@ from warren.project.listing import format_table
 from warren.project.shipped import locate_shipped_folder
 from warren.project.suggestions import suggest_command
 
-MOVED_PAGES = {
-    "agent": "internals",
-    "autoscaling": "maintenance",
-    "aws": "clouds",
-    "azure": "clouds",
-    "certificates": "applications",
-    "checks": "changes",
-    "cluster-providers": "clusters",
-    "component-provider": "own-project",
-    "daily-tasks": "README",
-    "dashboards": "monitoring",
-    "dns": "networks",
-    "engines": "own-project",
-    "external": "links",
-    "fencing": "roles",
-    "gcp": "clouds",
-    "glossary": "README",
-    "guards": "changes",
-    "health": "troubleshooting",
-    "leaked-secrets": "security",
-    "leftovers": "replay",
-    "load": "monitoring",
-    "mesh": "rabbitmq",
-    "migration": "import",
-    "own-clusters": "own-project",
-    "own-network": "clouds",
-    "pods": "rabbitmq",
-    "warden": "internals",
-}
-"""Maps the pages of earlier releases to the pages that have their content now."""
-
 
 def docs(
     page: Annotated[
@@ -60,7 +29,6 @@ def docs(
         print_result("\n".join(format_table((x, _read_title(file)) for x, file in pages.items())))
         return
     name = page.partition("#")[0].removeprefix("docs/").removesuffix(".md")
-    name = MOVED_PAGES.get(name, name)
     if name not in pages:
         near = difflib.get_close_matches(name, pages, 1)
         meant = f" Did you mean '{near[0]}'?" if near else ""

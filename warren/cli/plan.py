@@ -93,7 +93,6 @@ def plan(
 
     from warren.plan import offline
     from warren.plan.client_failover import describe_client_failover, read_client_failover
-    from warren.plan.nodes_ca import cluster_split_error
     from warren.plan.state import StackState
     from warren.plan.text import format_plan_tree
 
@@ -113,9 +112,6 @@ def plan(
     project = read_project(cwd.resolve(), stack)
     settings.check_keys(project)
     state = StackState(project.directory / ".warren" / stack)
-    stored_inputs = ((item.type, item.inputs) for item in state.entries.values())
-    if (refused := cluster_split_error(stored_inputs, project)) is not None:
-        print_progress(f"`up` would refuse this: {refused}")
     result = offline.make_plan(project, state, print_progress)
     judgement = _check_policies(result, project) if policies else None
     times = read_client_failover(project)

@@ -1,16 +1,15 @@
-"""The class of all commands: it reads old spellings, and records the options of a run."""
+"""The class of all commands: it records the options of a run."""
 
 from __future__ import annotations
 
 from pathlib import Path
 from typing import Any, cast
 
-from typer.core import TyperCommand, TyperGroup, TyperOption
+from typer.core import TyperCommand, TyperGroup
 
 from warren.cli.common import print_notice
 from warren.cli.default_stack import choose_stack
 from warren.cli.durations import METAVAR
-from warren.cli.old_names import COMMAND_FLAGS, convert_region_arguments
 from warren.cli.own_programs import refuse_stack_file_command
 from warren.components.shared.durations import format_duration
 from warren.project.own_program import read_own_project
@@ -29,14 +28,6 @@ class RecordingCommand(TyperCommand):
         for param in self.params:
             if param.metavar == METAVAR and isinstance(param.default, int | float):
                 param.default = format_duration(param.default)
-
-    def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
-        """Parses the arguments, with regions in their earlier spelling too."""
-        name = self.name or ""
-        options = [param for param in self.params if isinstance(param, TyperOption)]
-        with_value = {flag for option in options if not option.is_flag for flag in option.opts}
-        with_value |= {f"--{old}" for old in COMMAND_FLAGS.get(name, ())}
-        return super().parse_args(ctx, convert_region_arguments(name, args, with_value))
 
     # typer does not export the class of this context.
     def invoke(self, ctx: Any) -> Any:

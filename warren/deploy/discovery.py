@@ -122,8 +122,7 @@ def _read_region(name: str, access: Access, directory: Path) -> Record:
     raise WarrenError(
         f"Context '{context}' has no Secret {OUTPUTS_SECRET} of a region '{name}' (it has: "
         f"{places or 'none'}).",
-        "Correct --context or --namespace. A cluster that an earlier release deployed gets the Secret "
-        f"by one `{suggest_command('pulumi up')}`.",
+        "Correct --context or --namespace.",
         2,
     )
 
@@ -159,8 +158,8 @@ def _read_state(project: Project, engine: str, access: Access) -> list[Record]:
     if not records:
         raise WarrenError(
             f"The state of stack '{project.stack}' has no cluster with a Secret {OUTPUTS_SECRET}.",
-            "A cluster that an earlier release deployed gets the Secret by one "
-            f"`{suggest_command('pulumi up')}`. If the clusters are of another stack, {WITHOUT_STATE}.",
+            f"Run `{suggest_command('pulumi up')}` to its end. If the clusters are of another stack, "
+            f"{WITHOUT_STATE}.",
             2,
         )
     chosen = [one for one in records if access.namespace in (None, one.outputs.namespace)]

@@ -74,7 +74,7 @@ def load_program(
         program = discover_program(directory, project, engine, access, skipped, is_whole=is_whole)
     else:
         program = _load_stack_file_program(directory, stack, engine, access, regions, skipped)
-    # Up to 0.6.0 only an Estate had a record, which does not say who declares it.
+    # The record of an Estate in another language does not say who declares it.
     stacks = [
         replace(one, declared_by=one.declared_by or "Estate") if own else one
         for one in program.stacks

@@ -271,8 +271,6 @@ def _upgrade_region(
     region, text = brokers.region, stack.read_text()
     edits = dict(_build_staging_edits(stack, region, target))
     earlier = (_is_unfinished(brokers, target) and brokers.checkpoints.read(UPGRADE)) or {}
-    if "update_strategy" in earlier:
-        edits[broker_key(region, "update_strategy")] = earlier["update_strategy"]
     undo = {key: stack.read_value(key) for key in edits}
     if not earlier:
         brokers.checkpoints.write(UPGRADE, {"image": target.image, "values": list(undo.items())})

@@ -11,7 +11,6 @@ from typing import Any, cast
 
 from warren.errors import WarrenError
 from warren.project.project import BACKUP, EXTERNAL, LOGIN, OWN, PASSWORD, RECEIVER, Project
-from warren.project.release_modules import import_settings_module
 from warren.values import mapping_at, value_at
 
 UNKNOWN = "given when the stack is brought up"
@@ -154,10 +153,9 @@ def password_config_key(user: str, *, hashed: bool) -> str:
 
 def _user_names(user: str) -> tuple[str, str]:
     """Returns the user in names of objects, and in the stack's config."""
-    users = import_settings_module("models.topology.users")
-    if users is None or not hasattr(users, "config_name"):
-        return user, user  # an earlier release, whose names are the same everywhere
-    return users.object_name(user), users.config_name(user)
+    from warren.components.settings.models.topology.users import config_name, object_name
+
+    return object_name(user), config_name(user)
 
 
 def _list_users(project: Project, password: str) -> list[str]:
@@ -172,12 +170,10 @@ def _list_receivers(project: Project) -> list[str]:
     """Returns the receivers with a secret; none if the settings are invalid, which the program reports."""
     from pydantic import ValidationError
 
-    module = import_settings_module("models.monitoring")
-    if module is None:
-        return []  # an earlier release's settings, which `warren plan --against` runs
+    from warren.components.settings.models.monitoring import Monitoring
 
     try:
-        return module.Monitoring.model_validate(project.section("monitoring") or {}).secrets
+        return Monitoring.model_validate(project.section("monitoring") or {}).secrets
     except ValidationError:
         return []
 

@@ -1,47 +1,59 @@
-"""Loads the components of another release, and finds a module of the settings in whichever is loaded.
+"""Loads the components of another commit, which `warren plan --against` runs with this release's engine.
 
-`warren plan --against` runs an earlier release's components with this release's engine. So whatever is read
-from these modules has to keep its name, and all other modules of the components are imported before.
+Whatever the engine imports after that is the other commit's, and so has to keep its name.
 """
 
 from __future__ import annotations
 
 import importlib
+import re
 import sys
-from contextlib import suppress
 from pathlib import Path
-from types import ModuleType
 
 import warren
+from warren.components.shared.state_format import FLOOR, FLOOR_VERSION
+from warren.errors import WarrenError
+
+
+def refuse_older_components(directory: Path, name: str) -> None:
+    """Refuses a checkout whose components this release can't run.
+
+    Args:
+        name: the checkout's name in the error.
+
+    Raises:
+        WarrenError: they are of a release before 0.11.0.
+    """
+    if not _has_components(directory):
+        return
+    text = (directory / "components" / "__init__.py").read_text("utf-8")
+    version = re.search(r'^__version__ = "(\d+)\.(\d+)', text, re.MULTILINE)
+    if version is None or (int(version[1]), int(version[2])) < FLOOR_VERSION:
+        raise WarrenError(
+            f"{name} has a warren before 0.11.0, which this release can't compare with.",
+            f"Compare with {FLOOR} or later: see docs/upgrading.md#from-older-releases.",
+            2,
+        )
 
 
 def load_release_components(directory: Path) -> None:
-    """Makes the components of a checkout this process' `warren.components` and `components`.
+    """Makes the components of a checkout this process' `warren.components`.
 
     Does nothing in a project that has warren installed, whose folder `components` is its own. Modules that
     are imported already keep what they took from this release's components.
     """
-    from warren.old_imports import alias_components
-
-    folder = directory / "components"
-    if not ((folder / "program.py").is_file() and (folder / "settings").is_dir()):
+    if not _has_components(directory):
         return
     for name in list(sys.modules):
-        if name.removeprefix("warren.").partition(".")[0] == "components":
+        if name.split(".")[:2] == ["warren", "components"]:
             del sys.modules[name]
     warren.__path__.insert(0, str(directory))
     try:
-        alias_components()
+        importlib.import_module("warren.components")
     finally:
         del warren.__path__[0]
 
 
-def import_settings_module(path: str) -> ModuleType | None:
-    """Imports a module by its path below the settings; None if the release does not have it.
-
-    Earlier releases have all modules of the settings on one level.
-    """
-    for candidate in (path, path.rpartition(".")[2]):
-        with suppress(ModuleNotFoundError):
-            return importlib.import_module(f"warren.components.settings.{candidate}")
-    return None
+def _has_components(directory: Path) -> bool:
+    folder = directory / "components"
+    return (folder / "program.py").is_file() and (folder / "settings").is_dir()

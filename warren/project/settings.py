@@ -48,8 +48,7 @@ def validate_settings(project: Project) -> Settings | None:
 
 
 def parse_settings(project: Project) -> Settings | None:
-    """Like `validate_settings`, for the `warren:` keys alone. It imports only what earlier releases have
-    too."""
+    """Like `validate_settings`, for the `warren:` keys alone. `plan --against` runs it on another commit."""
     from warren.components.settings import SettingsError, parse
     from warren.components.settings.load import PREFIX
 

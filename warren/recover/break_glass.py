@@ -34,9 +34,7 @@ def read_outputs_from_region(
         raise WarrenError(
             f"The cluster of context '{context}' has {len(records)} estates instead of one (Secrets "
             f"{OUTPUTS_SECRET} in the namespaces: {namespaces}).",
-            "Choose one with --namespace."
-            if records
-            else "Check the context, or deploy the stack once with this version.",
+            "Choose one with --namespace." if records else "Check the context.",
         )
     record = records[0]
     # The record has the deployer's way to this region, which may need a sign-in that only a runner has.

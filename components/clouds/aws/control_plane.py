@@ -166,8 +166,8 @@ class AwsControlPlane(pulumi.ComponentResource):
             ),
         )
         self.access = [
-            self._grant_admin_access(f"{name}-admin", position, label, admin, args)
-            for position, (label, admin) in enumerate(label_items(args.admins).items(), start=1)
+            self._grant_admin_access(f"{name}-admin", label, admin, args, is_first=position == 0)
+            for position, (label, admin) in enumerate(label_items(args.admins).items())
         ]
         self._admit_group(f"{name}-reader", READERS, args.readers, args)
         self._admit_group(f"{name}-previewer", PREVIEWERS, args.previewers, args)
@@ -241,17 +241,13 @@ class AwsControlPlane(pulumi.ComponentResource):
             )
 
     def _grant_admin_access(
-        self, prefix: str, position: int, label: str, principal: str, args: AwsControlPlaneArgs
+        self, prefix: str, label: str, principal: str, args: AwsControlPlaneArgs, *, is_first: bool
     ) -> pulumi.Resource:
         name = f"{prefix}-{_shorten_arn(label)}"
-        # Earlier releases named it by its position, and took no Outputs.
-        former = [f"{prefix}-{position}"] if is_known(principal) else []
-        if args.has_default_admin and position == 1 and all(map(is_known, args.admins)):
-            # EKS would refuse a second entry for the same role.
-            former = [f"{prefix}-output-1"]
-        child = pulumi.ResourceOptions(
-            parent=self, aliases=[pulumi.Alias(name=item) for item in former]
-        )
+        # It may be the default administrator, and EKS would refuse a second entry for the same role.
+        follows_default = args.has_default_admin and is_first and all(map(is_known, args.admins))
+        aliases = [pulumi.Alias(name=f"{prefix}-output-1")] if follows_default else []
+        child = pulumi.ResourceOptions(parent=self, aliases=aliases)
         entry = eks.AccessEntry(
             name,
             cluster_name=self.cluster.name,

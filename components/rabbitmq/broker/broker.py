@@ -38,7 +38,6 @@ from warren.components.rabbitmq.broker.source_plugin import lasting_copy_name
 from warren.components.rabbitmq.broker.stateful_set import create_stateful_set
 from warren.components.rabbitmq.certificates import Certificate
 from warren.components.settings.models.broker.broker import client_ports
-from warren.components.settings.models.stack import NODES_CA
 from warren.components.shared.inputs import as_input
 from warren.components.shared.kubernetes.network_rules import EVERYWHERE
 
@@ -257,10 +256,7 @@ class Broker(pulumi.ComponentResource):
         )
         config = core.v1.ConfigMap(
             f"{name}-config",
-            metadata=self._build_metadata(
-                f"{self.names.name}-config",
-                {NODES_CA: "both"} if args.tls.nodes_ca == "both" else None,
-            ),
+            metadata=self._build_metadata(f"{self.names.name}-config"),
             data=files,
             # A broker that restarts during the check must not read the new files yet.
             opts=pulumi.ResourceOptions(parent=self, depends_on=checks),
@@ -289,11 +285,6 @@ class Broker(pulumi.ComponentResource):
             DistributionArgs(args.context, args.region, self.names, args.tls),
             pulumi.ResourceOptions(parent=self),
         )
-        nodes = (
-            distribution.files_for_both(args.authority, self.certificate)
-            if args.tls.nodes_ca == "both"
-            else distribution.files()
-        )
         return create_broker_secrets(
             name,
             SecretsArgs(
@@ -303,10 +294,8 @@ class Broker(pulumi.ComponentResource):
                 logins=args.logins,
                 authority=args.authority.certificate,
                 certificate=self.certificate,
-                distribution=nodes,
-                distribution_certificate=None
-                if args.tls.nodes_ca == "both"
-                else distribution.certificate,
+                distribution=distribution.files(),
+                distribution_certificate=distribution.certificate,
                 links=args.links,
                 external_cas={key: item.ca for key, item in args.external.items() if item.ca},
                 external_certificates=args.external_certificates,

@@ -82,24 +82,6 @@ class Distribution(pulumi.ComponentResource):
         )
         self.register_outputs({"certificate": self.certificate.certificate})
 
-    def files_for_both(
-        self, stack: CertificateAuthority, server: Certificate
-    ) -> Mapping[str, pulumi.Input[str]]:
-        """Returns the files of `DIST_DIRECTORY` while some nodes only trust the stack's CA
-        (`Tls.nodes_ca`).
-
-        Nodes reload them without a restart, so all can switch to `files` afterwards.
-
-        Args:
-            stack: the stack's CA.
-            server: a certificate from the stack's CA with the nodes' names.
-        """
-        return {
-            "ca.crt": pulumi.Output.concat(self.authority.certificate, stack.certificate),
-            "tls.crt": server.certificate,
-            "tls.key": server.private_key,
-        }
-
     def files(self) -> Mapping[str, pulumi.Input[str]]:
         return {
             "ca.crt": self.authority.certificate,

@@ -53,7 +53,7 @@ STORAGE_ANNOTATION = "warren.dev/storage"
 preview shows its change, although Pulumi ignores those of claim templates."""
 COOKIE_ANNOTATION = "warren.dev/cookie-generation"
 """The StatefulSet's annotation with the generation of the cookie that the running brokers have. It is missing
-where maintenance may be left undone: after releases up to 0.7.0, and after a failover by 0.8.0."""
+in the state of brokers that failovers or a loss have held since 0.8.0, whose maintenance may be undone."""
 
 MAX_NODES = 9
 """Certificates contain the names of this many nodes, so that a cluster can grow without new ones."""

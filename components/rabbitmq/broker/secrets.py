@@ -36,7 +36,7 @@ class SecretsArgs:
         authority: certificate (PEM) of the stack's CA.
         certificate: the server certificate.
         distribution: files for inter-node TLS.
-        distribution_certificate: the certificate among those files, unless that is the server's.
+        distribution_certificate: the certificate among those files.
         links: certificates of the links that this region runs, by link name.
         external_cas: CA certificates (PEM) of external clusters, by their names.
         external_certificates: client certificates with their keys (PEM), by external cluster.
@@ -50,7 +50,7 @@ class SecretsArgs:
     authority: pulumi.Input[str]
     certificate: Certificate
     distribution: Files
-    distribution_certificate: Certificate | None
+    distribution_certificate: Certificate
     links: Mapping[str, Certificate]
     external_cas: Files
     external_certificates: Files
@@ -105,13 +105,12 @@ def create_broker_secrets(
             child, Purpose.DEFINITIONS | (Purpose.NEEDED if renewed else Purpose.NONE)
         ),
     )
-    nodes = args.distribution_certificate
     return [
         links,
         create_secret("cookie", {".erlang.cookie": cookie.result}, {}),
         create_secret("boot", boot, {}),
         create_secret("tls", server, {"tls": args.certificate}),
-        create_secret("distribution", args.distribution, {"tls": nodes} if nodes else {}),
+        create_secret("distribution", args.distribution, {"tls": args.distribution_certificate}),
     ]
 
 

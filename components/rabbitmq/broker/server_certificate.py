@@ -29,8 +29,7 @@ def build_server_certificate_args(
         # A certificate of our CA logs in as the user of its common name. warren creates no user of this
         # name, and only the brokers' pods have the key. Clients verify the names below.
         common_name=f"server of {region}",
-        # Brokers of earlier releases, without a separate CA for inter-node TLS, use this one as a
-        # client certificate until they restart.
+        # Deployed certificates have both uses, and a change would issue them again.
         uses=["server_auth", "client_auth"],
         validity_hours=duration_seconds(tls.certificate_validity) // 3600,
         renewal_hours=duration_seconds(tls.renew_before) // 3600,

@@ -70,7 +70,7 @@ class CertificateAuthority(pulumi.ComponentResource):
         """Creates a CA, or uses yours.
 
         Args:
-            args: instead of the keyword arguments, for warren's own CAs and programs of earlier releases.
+            args: instead of the keyword arguments, for warren's own CAs.
             private_key: the key (PEM) of `certificate`.
         """
         given = parse_arguments(

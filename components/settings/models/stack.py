@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import Annotated, Literal, Self
+from typing import Annotated, Literal
 
-from pydantic import AfterValidator, Field, PrivateAttr
+from pydantic import AfterValidator, Field
 
 from warren.components.settings.models.backup import Backup
 from warren.components.settings.models.broker.broker import Broker
@@ -20,9 +20,6 @@ from warren.components.settings.models.monitoring import Monitoring
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import DnsName, Duration, Label, duration_ms
-
-NODES_CA = "warren.dev/nodes-ca"
-"""Annotation of a region's ConfigMap while its nodes also trust the stack's CA (`Tls.nodes_ca`)."""
 
 
 class Tls(Model):
@@ -54,13 +51,6 @@ class Tls(Model):
         default="90d",
         description="`warren renew` and `up` renew certificates that expire within this time, without a "
         "restart of the brokers.",
-    )
-    nodes_ca: Literal["region", "both"] = Field(
-        default="region",
-        description="CA that a region's brokers trust for inter-node TLS: the region's own, or also the "
-        "stack's. `both` is only for the one `up` that upgrades from a release that used the "
-        "stack's CA: meanwhile any certificate of the stack, together with the Erlang cookie, "
-        "can join the cluster.",
     )
 
     @property
@@ -206,17 +196,6 @@ class Settings(Model):
         description="Objects for an existing service mesh; none by default.",
     )
     lab: Lab | None = Field(default=None, description="The lab, for stacks that run on it.")
-
-    _is_parsed: bool = PrivateAttr(default=False)
-
-    @property
-    def is_parsed(self) -> bool:
-        """Whether all rules have run, and the derived links and defaults were added."""
-        return self._is_parsed
-
-    def mark_as_parsed(self) -> Self:
-        self._is_parsed = True
-        return self
 
     @property
     def message_links(self) -> list[LinkBase]:

@@ -100,7 +100,7 @@ def find_open_load_balancers(settings: Settings) -> Iterator[Finding]:
 def validate_source_range_counts(settings: Settings) -> Iterator[Finding]:
     """Reports regions with more source ranges than their cloud supports.
 
-    Up to 0.9.0 a region did not admit its peers' private networks, so those stop no failover.
+    The peers' private networks stop no failover, since a deployed region may not admit them yet.
     """
     for name, region in settings.regions.items():
         if region.broker.service.type == "LoadBalancer":

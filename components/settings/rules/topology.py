@@ -132,7 +132,7 @@ def find_users_named_like_certificates(settings: Settings) -> Iterator[Finding]:
     """Reports declared users named like a host or a certificate of the stack.
 
     A client certificate of the stack's CA logs in as the user of its common name (`ssl_cert_login_from`).
-    Those of servers are called `<what> of <region>`, and in older releases like their hosts.
+    Those of servers are called `<what> of <region>`, and deployed ones may be named like their hosts.
     """
     domain = settings.domain
     for user in settings.topology.users:

@@ -76,12 +76,6 @@ def list_warnings(settings: Settings) -> list[str]:
     ]
     for name, region in settings.regions.items():
         messages += format_warnings(("regions", name), region.find_warnings())
-    if settings.tls.nodes_ca == "both":
-        messages.append(
-            "tls.nodes_ca: with 'both', any certificate of the stack, together with the Erlang "
-            "cookie, can join a region's brokers. Once all brokers have restarted, remove the "
-            "key and run up again"
-        )
     return messages
 
 

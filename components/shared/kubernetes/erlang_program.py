@@ -32,7 +32,7 @@ def pack_erlang_program(
     """Returns a ConfigMap's entries for an application: its packed modules, and what compiles them.
 
     That is the application's own escript in `priv`, or else the common one. The escript's name and arguments
-    must stay, because running pods of earlier releases call it.
+    must stay, because running pods call it after an upgrade.
 
     Args:
         more_modules: modules to add or to replace, by file name.

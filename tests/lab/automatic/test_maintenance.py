@@ -70,7 +70,7 @@ def test_draining_and_restarting_the_primary_leaves_it_open(voters):
 @pytest.mark.parametrize("count", ["5", "3"])
 def test_scaling_the_primary_leaves_it_open(voters, count):
     with keeping_east_open(voters):
-        voters.run("scale", "east", count, "--yes")
+        voters.run("scale", "--region", "east", count, "--yes")
 
 
 def test_a_primary_needs_no_lease_once_it_is_turned_off(voters):

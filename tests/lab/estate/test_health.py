@@ -46,7 +46,7 @@ def test_alarm_is_a_finding_and_blocks_a_load_test(estate):
     set_disk_limit(estate, 10**14)
     try:
         found = poll_until(lambda: findings(health("west")[1][0]))
-        refused = warren("load", "west", "--engine", "embedded")
+        refused = warren("load", "--region", "west", "--engine", "embedded")
     finally:
         set_disk_limit(estate, 10**8)
     assert [(item["check"], item["subject"]) for item in found] == [("disk-alarm", "rabbitmq-0")]

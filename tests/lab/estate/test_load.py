@@ -39,7 +39,12 @@ def test_load_from_outside_delivers_all_and_cleans_up_a_killed_run(drained_stack
         api.put(api_path("vhosts", "warren-load-1000000000-00000000"), {})
     page = tmp_path / "load.html"
     done = warren(
-        *LOAD, "--outside", "--profile=finance", "--consumers=2", "--duration=3s", f"--html={page}"
+        *LOAD,
+        "--outside",
+        "--profile=finance",
+        "--consumers=2",
+        "--duration=3s",
+        f"--report={page}",
     )
     assert done.stdout, done.stderr
     found = json.loads(done.stdout)

@@ -46,7 +46,9 @@ def test_a_second_command_is_refused_while_the_lock_is_held(site: Site) -> None:
     with maintenance_lock.MaintenanceLock("east", east.cluster, east.namespace, "upgrade").hold(
         print
     ):
-        assert "Another command is running on east: 'upgrade'" in site.refused("restart", "east")
+        assert "Another command is running on east: 'upgrade'" in site.refused(
+            "restart", "--region", "east"
+        )
     ref = ObjectRef("coordination.k8s.io/v1", "Lease", east.namespace, maintenance_lock.LOCK_NAME)
     assert east.cluster.get(ref) is None
 
@@ -61,9 +63,9 @@ def test_running_brokers_take_a_new_cookie_and_restart_with_it(
 
     old, pods = cookies(), site.pods()
     with lossless_traffic(site, "rotate cookie", figures):
-        site.do("rotate", "cookie", "east")
+        site.do("rotate", "cookie", "--region", "east")
     assert not cookies() & old
     assert site.pods() == pods
     with lossless_traffic(site, "restart", figures):
-        site.do("restart", "east")
+        site.do("restart", "--region", "east")
     assert not site.pods() & pods

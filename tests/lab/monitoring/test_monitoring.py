@@ -61,7 +61,7 @@ def test_dashboard_report_shows_live_series_of_both_regions(
     # Rules have been evaluated, from what each region has heard of the other by then.
     poll_until(lambda: query_series(estate, "west", 'warren:peer_reachable{peer="east"} == 1'))
     file = tmp_path / "estate.html"
-    done = warren("dashboard", "--html", str(file), "--since", "5m", *EMBEDDED)
+    done = warren("dashboard", "--report", str(file), "--since", "5m", *EMBEDDED)
     assert done.returncode == 0, done.stderr
     text = file.read_text("utf-8")
     assert "No figures" not in text

@@ -269,7 +269,7 @@ def test_restarted_broker_accepts_mqtt_and_stream_clients_again(stack: Devices) 
 
 
 def test_links_status_and_a_drill_work(stack: Devices) -> None:
-    drill = ("drill", "--to", "east", "--seconds", "1", "--stay", "--max-pause", f"{PATIENCE}s")
+    drill = ("drill", "--to", "east", "--duration", "1", "--stay", "--max-pause", f"{PATIENCE}s")
     stack.purge()
     poll_until(lambda: not stack.in_the_way(*drill), lambda: stack.in_the_way(*drill))
     done = warren(*drill, "--yes", *ARGUMENTS, cwd=stack.directory)

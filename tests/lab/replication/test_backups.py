@@ -65,9 +65,9 @@ def test_queues_come_back_exactly_as_they_were_between_two_backups(stack):
         lambda: stack.count_messages("east") == {"work": 0}, lambda: stack.count_messages("east")
     )
 
-    verified = json.loads(stack.run("backup", "verify", "--to", moment, "--json"))
+    verified = json.loads(stack.run("backup", "verify", "--at", moment, "--json"))
     assert (verified["differences"], len(verified["queues"])) == ([], 3)
-    restored = json.loads(stack.run("restore", "--to", moment, "--yes", "--json"))
+    restored = json.loads(stack.run("restore", "--at", moment, "--yes", "--json"))
     held = {item["queues"][0]: (item["held"], item["besides"]) for item in restored["queues"]}
     assert held == {"work": (51, 0), "large": (10, 0), "new é/queue": (1, 0)}
     assert stack.wait_until_replicated("west", "east")["messages"] == 62
@@ -80,7 +80,7 @@ def test_queues_come_back_exactly_as_they_were_between_two_backups(stack):
     assert [body for _, _, body in rest] == make_bodies("passing", 600)[-50:]
     assert (device.exchange, device.routing_key, reading) == ("amq.topic", "meter.1", b"21.5")
     assert read_bodies(stack, "east", "large") == LARGE
-    latest = json.loads(stack.run("restore", "--to", "latest", "--dry-run", "--json"))
+    latest = json.loads(stack.run("restore", "--at", "latest", "--dry-run", "--json"))
     assert (latest["queues"], latest["gaps"]) == ([], [])
 
 

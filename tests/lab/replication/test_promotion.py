@@ -215,7 +215,7 @@ def test_a_drill_with_replicas_goes_there_and_back_and_loses_nothing(stack):
     poll_until(lambda: not stack.in_the_way(*drill), lambda: stack.in_the_way(*drill))
 
     result = json.loads(
-        stack.run(*drill, "--seconds", "2", "--max-pause", "600s", "--yes", "--json")
+        stack.run(*drill, "--duration", "2", "--max-pause", "600s", "--yes", "--json")
     )
 
     assert (result["verdict"], result["primary"]) == ("passed", "east")

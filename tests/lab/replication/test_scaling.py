@@ -31,12 +31,12 @@ def test_replica_survives_scaling_out_scaling_in_and_forget(stack):
         for name, arguments in (("work", QUORUM), ("log", STREAM)):
             channel.queue_declare(name, durable=True, arguments=arguments)
             publish(channel, name, bodies)
-    stack.run("scale", "east", "5", *CONFIRMED)
+    stack.run("scale", "--region", "east", "5", *CONFIRMED)
     wait_for_members(stack, 5)
-    stack.run("scale", "east", "3", "--delete-volumes", *CONFIRMED)
+    stack.run("scale", "--region", "east", "3", "--delete-volumes", *CONFIRMED)
     wait_for_members(stack, 3)
     stack.ctl("east", "stop_app")
-    stack.run("forget", "east", "rabbitmq-0", *CONFIRMED)
+    stack.run("forget", "--region", "east", "rabbitmq-0", *CONFIRMED)
     wait_for_members(stack, 3)
     stack.wait_until_replicated("east", "west")
     assert stack.lose("west", "east")["replayed"] == 300

@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expecte
 
 
 def test_volumes_grow_and_no_broker_restarts(site: Site, figures: list[str]) -> None:
-    east, pods, command = site.east, site.pods(), ("scale", "east", "--storage", "2Gi")
+    east, pods, command = site.east, site.pods(), ("scale", "--region", "east", "--storage", "2Gi")
     storage_class = ObjectRef("storage.k8s.io/v1", "StorageClass", "", STORAGE_CLASS)
     east.patch(storage_class, {"allowVolumeExpansion": False})
     assert "allowVolumeExpansion" in site.refused(*command)
@@ -37,14 +37,16 @@ def test_volumes_grow_and_no_broker_restarts(site: Site, figures: list[str]) -> 
 
 def test_three_brokers_become_five_and_three(site: Site, figures: list[str]) -> None:
     east, pods = site.east, site.pods()
-    assert "4 is even" in site.refused("scale", "east", "4")
+    assert "4 is even" in site.refused("scale", "--region", "east", "4")
     with lossless_traffic(site, "scale 3 to 5", figures):
-        site.do("scale", "east", "5")
+        site.do("scale", "--region", "east", "5")
     assert site.members() == {("quorum", 5), ("stream", 5)}
 
     east.run_command("rabbitmq-1", "rabbitmqctl", "stop_app")
     try:
-        assert "rabbitmq-1 is not running. To keep a quorum" in site.refused("scale", "east", "3")
+        assert "rabbitmq-1 is not running. To keep a quorum" in site.refused(
+            "scale", "--region", "east", "3"
+        )
     finally:
         east.run_command("rabbitmq-1", "rabbitmqctl", "start_app")
     east.wait_while_pending(
@@ -52,12 +54,12 @@ def test_three_brokers_become_five_and_three(site: Site, figures: list[str]) -> 
     )
 
     with lossless_traffic(site, "scale 5 to 3", figures):
-        site.do("scale", "east", "3")
+        site.do("scale", "--region", "east", "3")
     assert site.members() == {("quorum", 3), ("stream", 3)}
     assert east.fetch_cluster_state().members == {*THREE}
     poll_until(lambda: site.pods() == pods)
-    assert "the volume of rabbitmq-3 was kept" in site.refused("scale", "east", "5")
-    site.do("scale", "east", "3", "--delete-volumes")
+    assert "the volume of rabbitmq-3 was kept" in site.refused("scale", "--region", "east", "5")
+    site.do("scale", "--region", "east", "3", "--delete-volumes")
     assert [name for name in broker_names(5) if east.cluster.get(east.claim_ref(name))] == THREE
     assert site.ask("up")["changed"] == []
 
@@ -69,6 +71,6 @@ def test_the_seed_is_forgotten_and_joins_again_with_an_empty_volume(
     volume = object_uid(east.cluster.get(east.claim_ref("rabbitmq-0")))
     with lossless_traffic(site, "forget", figures):
         east.run_command("rabbitmq-0", "rabbitmqctl", "stop_app")
-        site.do("forget", "east", "rabbitmq-0")
+        site.do("forget", "--region", "east", "rabbitmq-0")
     assert object_uid(east.cluster.get(east.claim_ref("rabbitmq-0"))) not in ("", volume)
     assert site.members() == {("quorum", 3), ("stream", 3)}

@@ -72,6 +72,6 @@ def test_an_upgrade_is_refused_with_an_alarm_and_then_goes_standby_first(
 
 @pytest.mark.soak
 def test_an_image_that_cannot_be_pulled_reaches_no_broker(site: Site) -> None:
-    error = site.refused("upgrade", "east", "--force", "--image", f"{BUILT}-missing")
+    error = site.refused("upgrade", "--region", "east", "--force", "--image", f"{BUILT}-missing")
     assert "No broker was restarted" in error
     assert site.ask("up")["changed"] == []

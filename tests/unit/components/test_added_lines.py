@@ -10,7 +10,8 @@ from warren.components import ArgumentError
 
 PAIR = """
 dr, ca = mq.Failover(primary="east", standby=["west"]), mq.CertificateAuthority("ca")
-east, west = clusters = [cluster(name, on(name), authority=ca, failover=dr{more}) for name in dr.missing]
+names = get_internals(dr).missing
+east, west = clusters = [cluster(name, on(name), authority=ca, failover=dr{more}) for name in names]
 shop = mq.VirtualHost(
     "shop", clusters=clusters, exchanges=dict(orders=dict(type="topic")),
     queues=dict(outbox=dict(delivery_limit=-1)), users=dict(app=dict(role="producer")),

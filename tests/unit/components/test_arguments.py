@@ -11,7 +11,8 @@ from tests.support.certificates import CA
 from warren import testing
 from warren.components import aws, coredns
 from warren.components.estate import EstateArgs, build_context
-from warren.components.settings import Settings, SettingsError, parse
+from warren.components.settings import SettingsError, parse
+from warren.components.shared.internals import get_internals
 
 OPEN = {"allowed_sources": ["10.0.0.0/8"]}
 later = pulumi.Output.from_input
@@ -137,7 +138,8 @@ WITH_CLUSTERS = {
         )
     ),
     "  namespace: the cluster 'east' has 'rabbitmq' in the": lambda east, *_: make_estate(
-        regions={"east": {"cloud": "existing"}}, providers={"east": east.cloud.provider}
+        regions={"east": {"cloud": "existing"}},
+        providers={"east": get_internals(east).cloud.provider},
     ),
     "  user: ": lambda east, _, shop: shop.credentials("nobody", east),
     "  exchanges: '^none$' matches no exchange": lambda east, west, shop: mq.FederationLink(
@@ -165,7 +167,7 @@ WITH_CLUSTERS = {
         "m", cluster=east, receivers=[{"name": "oncall", "kind": "pagerduty"}]
     ),
     "  namespace: the cluster 'east' has 'rabbitmq'": lambda east, *_: mq.RabbitMQCluster(
-        "north", opts=pulumi.ResourceOptions(provider=east.cloud.provider), **OPEN
+        "north", opts=pulumi.ResourceOptions(provider=get_internals(east).cloud.provider), **OPEN
     ),
 }
 
@@ -322,30 +324,17 @@ def run_with_settings(settings):
     )
 
 
-def test_constructed_settings_get_the_rules():
-    with pytest.raises(SettingsError, match=r"dr\.primary.*nowhere"):
-        run_with_settings(Settings(**VALUES | {"dr": {"primary": "nowhere"}}))
-    ends = {"mode": "copy", "source": {"exchange": "orders"}, "destination": {"exchange": "orders"}}
-    loop = [
-        {"kind": "shovel", "name": "s", "from": one, "to": other, "vhost": "shop", **ends}
-        for one, other in (("east", "west"), ("west", "east"))
-    ]
-    with pytest.raises(SettingsError, match="loop"):
-        run_with_settings(Settings(**VALUES | {"dr": {"primary": "east"}, "links": loop}))
-
-
-def test_keywords_constructed_settings_and_a_stack_file_give_the_same_resources():
+def test_keywords_and_a_stack_file_give_the_same_resources():
     stacks = [
         run_with_settings(parse(VALUES)),
-        run_with_settings(Settings(**VALUES)),
         testing.run_program(lambda: mq.Estate("estate", **VALUES)),
     ]
-    parsed, *others = (
+    parsed, keywords = (
         # The commands' record says whether a program or a stack file has the roles.
         {(x.type, x.name): x.name.endswith("-estate") or x.inputs for x in one.resources}
         for one in stacks
     )
-    assert others == [parsed, parsed]
+    assert keywords == parsed
 
 
 def test_parse_does_not_advise_quotes_for_an_output():

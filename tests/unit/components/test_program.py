@@ -8,10 +8,7 @@ import json
 import pytest
 
 from tests.support.dev_program import record_dev_program, values
-from tests.support.recorder import record
-from warren.components.program import build
 from warren.components.settings import SettingsError, parse
-from warren.components.settings.rules.warnings import list_warnings
 from warren.components.shared.stack_outputs import decode_outputs_copy, serialize_outputs
 from warren.testing.mocks import PASSWORD, PRIVATE_KEY, compute_own_outputs
 
@@ -186,25 +183,6 @@ def test_nodes_trust_what_is_in_the_distributions_secret(recording):
     names = recording.find_one("CertRequest", "east-distribution").inputs["dnsNames"]
     nodes = {f"rabbitmq-{node}.rabbitmq-nodes.rabbitmq.svc.cluster.local" for node in range(9)}
     assert nodes <= set(names)
-
-
-def test_nodes_of_an_earlier_release_and_todays_join_while_both_cas_are_trusted() -> None:
-    """The old ones trust the stack's CA alone. The configuration is the same as after it, so that nothing
-    restarts when the old CA goes."""
-    settings = parse({**values(), "tls": {"nodes_ca": "both"}}, "dev")
-    (warning,) = list_warnings(settings)
-    assert warning.startswith("tls.nodes_ca: ")
-    both = record(lambda: build(settings))
-    assert distributed(both) == {
-        "ca.crt": "certPem of east-distribution-cacertPem of ca",
-        "tls.crt": "certPem of east-server",
-        "tls.key": f"{PRIVATE_KEY} of east-server",
-    }
-    old, new = (
-        x.find_one("ConfigMap", "east-config").inputs["data"]
-        for x in (both, record_dev_program(False))
-    )
-    assert old == new
 
 
 def test_the_nodes_certificate_serves_both_ends_and_is_renewed(recording):

@@ -7,10 +7,6 @@ import re
 from pathlib import Path
 
 import pytest
-from typer.testing import CliRunner
-
-from warren.cli.app import app
-from warren.cli.docs import MOVED_PAGES
 
 ROOT = Path(__file__).parents[3]
 PAGES = [
@@ -85,10 +81,3 @@ def test_pages_named_in_source_exist(folder: str) -> None:
     ]
     assert links
     assert broken(ROOT / "README.md", " ".join(links)) == []
-
-
-@pytest.mark.parametrize(("old", "new"), MOVED_PAGES.items())
-def test_docs_command_opens_a_moved_page_by_its_old_name(old: str, new: str) -> None:
-    assert not (ROOT / "docs" / f"{old}.md").exists()
-    result = CliRunner().invoke(app, ["docs", f"docs/{old}.md"])
-    assert result.stdout.strip() == (ROOT / "docs" / f"{new}.md").read_text("utf-8").strip()

@@ -27,9 +27,6 @@ from warren.components import __version__
 ROOT = Path(__file__).parents[3]
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
 PROJECT = PYPROJECT["project"]
-SAME_MODULES = (
-    "import components.region, warren.components.legacy.region as r; assert components.region is r"
-)
 
 
 def run(*command, cwd):
@@ -95,7 +92,6 @@ def test_the_wheel_has_one_package(wheel):
     names = zipfile.ZipFile(wheel).namelist()
     assert {name.partition("/")[0] for name in names} == {
         "warren",
-        "warren-old-imports.pth",
         f"warren-{__version__}.dist-info",
     }
 
@@ -119,7 +115,6 @@ def test_a_checkout_runs_without_being_installed(symlinks, source, tmp_path):
     assert (clone / "warren" / "components").is_dir() == (symlinks == "true")
     assert len(run_plan(python, clone)["steps"]) > 50
     assert "down" in ran(python, "-m", "lab", "--help", cwd=clone)
-    ran(python, "-c", SAME_MODULES, cwd=clone)
     project = ran(python, "-c", "from warren.policies import pack; print(pack.PROJECT)", cwd=clone)
     assert clone.samefile(project.strip())
 
@@ -157,14 +152,6 @@ def test_a_new_project_and_one_of_a_release_pass_their_own_tests(wanted, source,
         assert " passed" in ran(python, "-m", "pytest", "-p", "no:cloudcoil", cwd=project)
 
 
-def test_a_releases_workflow_runs_the_runner_check_by_its_old_path(python, tmp_path):
-    stack = "config: {'warren:regions': {east: {api: {}}}}"
-    (tmp_path / "Pulumi.prod.yaml").write_text(stack, "utf-8")
-    done = run(python, "-m", "warren.scaffold.runner_check", "prod", "", cwd=tmp_path)
-    assert (done.returncode, done.stderr) == (1, "")
-    assert "east" in done.stdout
-
-
 def test_the_wheel_has_the_template_and_puts_itself_into_it(python, wheel, tmp_path):
     ran(python, "-m", "warren", "template", "--cloud", "aws", "--to", tmp_path, cwd=tmp_path)
     assert {file.name for file in (tmp_path / "bootstrap").iterdir()} == {
@@ -178,10 +165,6 @@ def test_the_wheel_has_the_template_and_puts_itself_into_it(python, wheel, tmp_p
     assert (tmp_path / "wheels" / wheel.name).read_bytes() == wheel.read_bytes()
     failover = Path(".github/workflows/failover.yaml")
     assert (tmp_path / failover).read_bytes() == (ROOT / failover).read_bytes()
-
-
-def test_old_import_of_components_gives_todays_module(python, tmp_path):
-    ran(python, "-c", SAME_MODULES, cwd=tmp_path)
 
 
 def test_the_example_programs_run_from_the_wheel(python, tmp_path):

@@ -61,7 +61,7 @@ def main(arguments: Sequence[str]) -> int:
                 way = choose_failover(
                     stack, given.unlock, must_update=given.update, to=given.to, lost=given.lost
                 )
-                # An earlier release's workflow would skip the failover for a third way.
+                # The workflow's steps know these two ways, and would all be skipped for a third.
                 write_output("way", "update" if way == "update" else "command")
                 if way == "without-state":
                     write_output("state", "lost")

@@ -29,7 +29,6 @@ from warren.plan.comparison.consequences import (
 from warren.plan.comparison.consequences.kubernetes import find_partner_inputs
 from warren.plan.comparison.ignore_changes import apply_ignore_changes
 from warren.plan.comparison.property_diff import diff_properties
-from warren.plan.comparison.renames import rename_resources
 from warren.plan.comparison.versions import checkout, describe_in_subprocess
 from warren.plan.differences import PropertyChange
 from warren.plan.existing_namespaces import list_released_namespaces
@@ -178,8 +177,7 @@ def compare_descriptions(
     stack: str, base_name: str, base: Mapping[str, Any], head: Mapping[str, Any]
 ) -> Comparison:
     """Compares two descriptions (`describe_project`) made with one salt."""
-    base = {**base, "links": _rename_links(base["links"], head["links"])}
-    before = {item["urn"]: item for item in rename_resources(base["resources"], head["resources"])}
+    before = {item["urn"]: item for item in base["resources"]}
     after = {item["urn"]: item for item in head["resources"]}
     inputs = ({urn: item["inputs"] for urn, item in side.items()} for side in (before, after))
     for urn in list_released_namespaces(*inputs):
@@ -228,27 +226,6 @@ def compare_descriptions(
         if head.get("violations") is not None
         else None,
     )
-
-
-def _rename_links(
-    base: Sequence[Mapping[str, Any]], head: Sequence[Mapping[str, Any]]
-) -> list[Mapping[str, Any]]:
-    """Returns the older version's links under their newer names.
-
-    Releases may name links differently. Links with the same kind, regions and vhost are the same.
-    """
-    before, after = ({link["name"] for link in side} for side in (base, head))
-    new = {_link_identity(link): link["name"] for link in head if link["name"] not in before}
-    return [
-        link
-        if link["name"] in after
-        else {**link, "name": new.get(_link_identity(link), link["name"])}
-        for link in base
-    ]
-
-
-def _link_identity(link: Mapping[str, Any]) -> tuple[str, ...]:
-    return tuple(str(link[key]) for key in ("kind", "from", "to", "vhost"))
 
 
 def _diff_violations(

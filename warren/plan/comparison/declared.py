@@ -7,7 +7,6 @@ from typing import Any
 
 from warren.components.settings.declarations import Declarations, DeclaredCluster, DeclaredLink
 from warren.components.settings.models.stack import Settings
-from warren.project.release_modules import import_settings_module
 
 
 def describe_declarations(declared: Declarations) -> dict[str, Any]:
@@ -30,19 +29,21 @@ def describe_declarations(declared: Declarations) -> dict[str, Any]:
 
 
 def describe_protection(settings: Settings | None) -> dict[str, Any]:
-    """Returns what a failover protects, and keeps in order; None if the version's program can't tell."""
-    module = import_settings_module("rules.protection")
-    if module is None or settings is None:
+    """Returns what a failover protects, and keeps in order; None without settings."""
+    # Imported late, so that it is the module of the compared commit.
+    from warren.components.settings.rules.protection import judge_protection
+
+    if settings is None:
         return {"protection": None, "ordered": None, "converting": None, "synchronous": None}
-    protection = module.judge_protection(settings.dr, settings.links, settings.topology)
-    # An earlier release's settings lack these keys.
-    ordered = [[item.vhost, item.queues or ""] for item in getattr(settings.dr, "ordered", ())]
+    protection = judge_protection(settings.dr, settings.links, settings.topology)
+    ordered = [[item.vhost, item.queues or ""] for item in settings.dr.ordered]
     converting = {
+        # The compared commit may be 0.11.0, which has only the key.
         name: getattr(vhost, "converts_classic_queues", vhost.convert_classic_queues)
         for name, vhost in settings.topology.vhosts.items()
-        if hasattr(vhost, "convert_classic_queues") and settings.dr.replicates_queues
+        if settings.dr.replicates_queues
     }
-    synchronous = getattr(settings.dr, "synchronous", None)
+    synchronous = settings.dr.synchronous
     return {
         "protection": protection.to_json(),
         "ordered": ordered,

@@ -23,7 +23,6 @@ from warren.plan.comparison.erlang_programs import unpack_config_map
 from warren.plan.sdk.monitor import Registration, RegistrationResult
 from warren.plan.sdk.program import ProgramRun, run_program
 from warren.project.project import Project
-from warren.project.release_modules import import_settings_module
 from warren.project.settings import parse_settings
 from warren.values import (
     Properties,
@@ -121,8 +120,7 @@ def describe_project(
     find_violations = _load_policy_checker() if check_policies else None
     result = run_program(project, PlaceholderHandler(addresses), dry_run=True)
     violations = find_violations(result.registrations, project) if find_violations else None
-    # An earlier release's components declare no clusters.
-    if project.section("regions") is None and getattr(result.declarations, "clusters", None):
+    if project.section("regions") is None and result.declarations and result.declarations.clusters:
         described = describe_run(replace(result, outputs={}), salt)
         described |= describe_declarations(result.declarations)
     else:
@@ -131,8 +129,6 @@ def describe_project(
 
 
 def _read_settings(project: Project) -> Settings | None:
-    if import_settings_module("rules.protection") is None:
-        return None
     try:
         return parse_settings(project)
     except WarrenError:  # A program of one's own needs no settings of warren's.

@@ -24,7 +24,7 @@ from warren.components.shared.engine_protocol import IS_BASE
 from warren.errors import WarrenError
 from warren.plan.comparison.description import describe_project
 from warren.project.project import read_project
-from warren.project.release_modules import load_release_components
+from warren.project.release_modules import load_release_components, refuse_older_components
 from warren.project.suggestions import suggest_command
 
 TIMEOUT_SECONDS = 300
@@ -110,6 +110,7 @@ def describe_in_subprocess(
     Raises:
         WarrenError: the version can't be planned.
     """
+    refuse_older_components(directory, name)
     script = (
         "import json, sys\n"
         "sys.path.insert(0, sys.argv[1])\n"

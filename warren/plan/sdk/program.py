@@ -70,7 +70,7 @@ def run_program(project: Project, handler: Handler, *, dry_run: bool) -> Program
         if (fault := _locate_user_fault(error, project.directory)) is not None:
             blame_program(error, fault)
         raise
-    # By plain names, since the components may be those of an earlier release.
+    # By plain names, since the components may be those of another commit.
     declarations = vars(monitor).get("_warren", {}).get("declarations")
     return ProgramRun(
         list(monitor.registrations.values()), monitor.outputs, monitor.warnings, declarations

@@ -84,7 +84,7 @@ def digest_file(content: bytes) -> str:
 
 
 def compare_pipeline(directory: Path) -> list[FileChange]:
-    """Returns a change for each file that this release ships, and each one of earlier releases that is here.
+    """Returns a change for each file that this release ships, and each released one that it no longer ships.
 
     Raises:
         WarrenError: the directory is no project, or a file can't be read; exit code 2.

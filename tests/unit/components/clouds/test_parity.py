@@ -76,8 +76,8 @@ east, west, asia = clusters = [
 shop = mq.VirtualHost("shop", clusters=clusters, **read("topology")["vhosts"]["shop"])
 mq.FederationLink("orders", source=dr, target=asia, vhost=shop, exchanges="^orders$")
 import_module(f"warren.components.{naming.pop('cloud')}").Dns("names", failover=dr, clusters=[asia], **naming)
-for one in clusters:
-    mq.Monitoring(one.region, cluster=one)
+for name, one in zip(hosts, clusters):
+    mq.Monitoring(name, cluster=one)
 """
 NAMING = {"azure": {"checker_ranges": ["192.0.2.0/28"]}, "gcp": {"health_check": {"interval": 30}}}
 OWNERS = {"aws": ["account"], "azure": ["subscription", "tenant"], "gcp": ["project"]}

@@ -2,6 +2,7 @@
 replaced or gone, and no default that has moved since changes it.
 
 `releases/` holds what those releases registered for the regions of `regions.py`; `release.py` adds another.
+The access entries of EKS have the names that the update by 0.11.0 gives them.
 """
 
 import json

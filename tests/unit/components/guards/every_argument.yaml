@@ -100,7 +100,7 @@ RabbitMQCluster:
     - liveness_probe=True after liveness_probe=False -> Job east-rollout
 
 Failover:
-  program: dr = mq.Failover(ARGUMENTS); create_clusters(*dr.missing, failover=dr)
+  program: dr = mq.Failover(ARGUMENTS); create_clusters(*get_internals(dr).missing, failover=dr)
   arguments: primary="east", standby=["west"]
   rows:
     - primary="west", standby=["east"] -> refused, Failover's epoch

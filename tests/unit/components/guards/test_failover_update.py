@@ -22,8 +22,10 @@ def write_program(roles, more="", queues=("work",), **arguments):
     return f"""
 dr = mq.Failover(**{roles})
 ca = mq.CertificateAuthority("ca")
-members = [cluster(name, on(name), failover=dr, authority=ca, **{arguments}) for name in sorted(dr.missing)]
-candidates = [member for member in members if member.region in dr.dr.candidates]
+group = get_internals(dr)
+names = sorted(group.missing)
+members = [cluster(name, on(name), failover=dr, authority=ca, **{arguments}) for name in names]
+candidates = [member for member in members if get_internals(member).region in group.dr.candidates]
 mq.VirtualHost("shop", clusters=candidates, queues=dict.fromkeys({queues}, {{}}))
 {more}"""
 

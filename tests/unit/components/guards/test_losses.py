@@ -5,7 +5,6 @@ from typing import Any
 import pytest
 
 from warren.components.guards.losses import find_losses, list_shrinking_regions
-from warren.components.rabbitmq.broker.names import SERIES_ANNOTATION
 from warren.components.state.resources import PROVIDER, STATEFUL_SET, PlannedResource, ResourceKey
 from warren.plan.comparison.property_diff import diff_properties
 from warren.plan.replacement import replacement_paths
@@ -74,15 +73,3 @@ def test_a_claim_is_not_deleted_or_replaced_unasked():
     assert name_losses({CLAIM: claim}, {}) == ["volume/files"]
     other = {"metadata": {"name": "files"}, "spec": {"storage_class_name": "slow"}}
     assert name_losses({CLAIM: claim}, {CLAIM: other}) == ["volume/files"]
-
-
-@pytest.mark.parametrize(
-    ("parameters", "replaced"),
-    [({"iops": "3000", "tag": "new"}, False), ({"iops": "4000"}, True), ({}, True)],
-)
-def test_a_new_storage_class_would_replace_brokers_of_an_earlier_release(parameters, replaced):
-    volumes = {CLASS: {"parameters": {"iops": "3000", "tag": "old"}}}
-    planned = {BROKERS: THREE, CLASS: {"parameters": parameters}}
-    assert name_losses({BROKERS: THREE, **volumes}, planned) == ["region/east"] * replaced
-    today = {**THREE, "metadata": {"labels": LABELS, "annotations": {SERIES_ANNOTATION: "4.3"}}}
-    assert name_losses({BROKERS: today, **volumes}, planned) == []

@@ -258,8 +258,8 @@ def test_a_released_loop_blocks_no_update_and_keeps_its_parameters(form):
     links = LOOP | {"jobs": federate("^jobs$")}
     released = links | {"in": ("fetch", MIRROR)}  # without `on_restart`
     before = deploy_by_release(COMMITS["0.8.0"], write_program(form, released, roles=PAIR))
-    program = write_program(form, links, roles=PAIR)
-    after = update_by_baseline(before, program, program).prepare_next().run(program)
+    stepped = update_by_baseline(before, write_program(form, released, roles=PAIR))
+    after = stepped.prepare_next().run(write_program(form, links, roles=PAIR))
     assert list_warnings(after, "an endless loop")
     assert list_warnings(after, "add the same shovel under another name")
     for name in links:

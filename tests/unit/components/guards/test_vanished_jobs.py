@@ -1,7 +1,5 @@
 """A cleaner deletes finished Jobs, and a refresh takes them out of the state."""
 
-import pytest
-
 from tests.unit.components.guards.failovers import FIRST, LOST, forget_jobs, write_program
 from tests.unit.components.guards.updates import deploy
 from warren.components.settings.values import parse_quantity
@@ -22,20 +20,8 @@ def list_queues(update):
     return [queue["name"] for queue in update.read_document("shop-west")["queues"]]
 
 
-def forget_receipts(update):
-    """Releases up to 0.9.0 wrote none."""
-    update.before = {
-        urn: {key: one[key] for key in one if key != "applied"}
-        for urn, one in update.before.items()
-    }
-    return update
-
-
-@pytest.mark.parametrize(
-    "prepare", [lambda update: update, forget_receipts], ids=["today", "0.9.0"]
-)
-def test_a_failover_takes_neither_an_undeployed_image_nor_undeployed_queues(prepare):
-    update = prepare(forget_jobs(deploy(write_program(FIRST))))
+def test_a_failover_takes_neither_an_undeployed_image_nor_undeployed_queues():
+    update = forget_jobs(deploy(write_program(FIRST)))
     update.run(write_program(LOST, "", NEW_QUEUE, **EDIT))
     assert {job.name for job in list_jobs(update)} >= {"west-promotion", "west-topology"}
     assert [
@@ -51,11 +37,8 @@ def test_vanished_jobs_are_not_named_as_held_changes():
     assert "Left for" not in summary
 
 
-@pytest.mark.parametrize(
-    "prepare", [lambda update: update, forget_receipts], ids=["today", "0.9.0"]
-)
-def test_the_update_after_a_failover_is_no_failover_again(prepare):
-    update = prepare(forget_jobs(deploy(write_program(FIRST), write_program(LOST))))
+def test_the_update_after_a_failover_is_no_failover_again():
+    update = forget_jobs(deploy(write_program(FIRST), write_program(LOST)))
     assert "StatefulSet west" in update.run(write_program(LOST, replicas=5)).list_changes()
 
 

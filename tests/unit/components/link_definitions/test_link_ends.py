@@ -15,7 +15,7 @@ def create_cluster(name, **more):
 
 ca = mq.CertificateAuthority("ca")
 dr, other = mq.Failover(primary="east", standby=["west"]), mq.Failover(primary="north", standby=["south"])
-members = [create_cluster(name, failover=one) for one in (dr, other) for name in one.missing]
+members = [create_cluster(name, failover=one) for one in (dr, other) for name in get_internals(one).missing]
 east, west, north, south = members
 asia, spare = create_cluster("asia"), create_cluster("spare")
 shop = mq.VirtualHost("shop", clusters=[*members, asia], exchanges={"orders": {"type": "topic"}})

@@ -8,7 +8,6 @@ import pytest
 from tests.support.dev_values import stack_with_shape
 from warren.components.roles.revision import build_region_revision
 from warren.components.settings import parse
-from warren.components.settings.load import complete_settings
 from warren.components.shared.context import Context
 
 LINK = {"kind": "federation", "from": "primary", "to": "asia", "exchanges": "^orders$"}
@@ -25,7 +24,7 @@ def make_stack(replicate="queues") -> dict[str, Any]:
 
 
 def build(values: dict[str, Any], region="west", login="one") -> Any:
-    settings = complete_settings(parse(values), "dev", "warren")
+    settings = parse(values)
     context = Context("warren", "dev", settings.domain, "rabbitmq")
     passwords = {"app": login, "admin": region, "monitoring": region}
     return build_region_revision(region, context, settings, passwords, {})

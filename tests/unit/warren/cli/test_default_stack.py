@@ -179,18 +179,6 @@ def test_selection_in_the_default_organization_is_taken(project, run, monkeypatc
     assert run("down")[0] == "prod"
 
 
-@pytest.mark.parametrize("reference", ["acme/shop/prod", "acme/billing/prod", "staging"])
-def test_only_stack_of_an_own_program_fails_over_despite_an_unusable_selection(
-    project, run, reference
-):
-    (project / "__main__.py").write_text("")
-    add_stacks(project, "prod")
-    select_in_cloud(project, reference)
-    stack, said = run(*FAILOVER)
-    assert stack == "prod"
-    assert said.startswith(f"Stack prod, the project's only one. {reference} is selected")
-
-
 @pytest.mark.parametrize(
     "words",
     [

@@ -58,7 +58,7 @@ def heavy(modules: list[str]) -> list[str]:
         "client_settings", "converted_queues", "document_compression", "durations", "quantities",
         "engine_protocol", "json_types", "link_monitoring", "stack_outputs",
         "names", "names.backup", "names.external", "names.link_templates",
-        "argument_names", "kubeconfig", "utf8",
+        "argument_names", "kubeconfig", "state_format", "utf8",
     )  # fmt: skip
     allowed = {
         "warren.components",

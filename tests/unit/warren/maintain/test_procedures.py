@@ -338,6 +338,6 @@ def test_a_declared_update_strategy_is_kept_and_skips_no_check(stack, common, ow
 
 
 def test_an_upgrade_that_was_ended_by_hand_skips_no_check_of_the_next(stack, east):
-    east.checkpoints.write("upgrade", {"image": OLD, "update_strategy": None, "values": []})
+    east.checkpoints.write("upgrade", {"image": OLD, "values": []})
     with pytest.raises(WarrenError, match="standbys first"):
         upgrade.plan_upgrade(stack, ["east"], NEW)

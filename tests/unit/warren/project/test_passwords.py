@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
 import pytest
 
-from warren.components.settings.models import monitoring as monitoring_models
 from warren.components.settings.models.topology.users import detect_hash_algorithm
 from warren.errors import WarrenError
 from warren.project.passwords import UNKNOWN, password_variable, read_secrets, receiver_variable
@@ -87,23 +85,5 @@ def test_malformed_monitoring_requires_no_secrets(monitoring: object) -> None:
     assert read_secrets(project_, {}, needed=True) == {}
 
 
-def test_a_release_without_alerts_is_given_no_receivers_secrets(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    """`warren plan --against` runs an earlier release's settings, which lack the module."""
-    monkeypatch.setitem(sys.modules, "warren.components.settings.models.monitoring", None)
-    assert read_secrets(project(), {}, needed=False) == {"warren:password-legacy-app": UNKNOWN}
-
-
 def test_encrypted_receiver_secret_does_not_block_a_plan() -> None:
     assert Project(Path(), "warren", "dev", {}, ("warren:receiver-hook",)).unreadable_keys == []
-
-
-def test_a_release_with_settings_on_one_level_is_given_its_receivers_secrets(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setitem(sys.modules, "warren.components.settings.monitoring", monitoring_models)
-    monkeypatch.setitem(sys.modules, "warren.components.settings.models.monitoring", None)
-    monitoring = {"kind": "own", "receivers": [{"name": "hook", "kind": "webhook"}]}
-    project_ = Project(Path(), "warren", "dev", {"warren:monitoring": monitoring})
-    assert read_secrets(project_, {}, needed=False) == {"warren:receiver-hook": UNKNOWN}

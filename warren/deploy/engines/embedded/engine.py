@@ -15,7 +15,6 @@ from warren.plan import offline
 from warren.plan.existing_namespaces import find_existing_namespaces, list_released_entries
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
 from warren.plan.model import Plan
-from warren.plan.nodes_ca import refuse_cluster_split
 from warren.plan.sdk.program import ProgramRun, run_program
 from warren.plan.state import StackState, StateEntry
 from warren.project.lock import lock_stack
@@ -48,9 +47,6 @@ class EmbeddedEngine:
         return self._plan(StackState(self.directory), progress)[0]
 
     def _plan(self, state: StackState, progress: Progress) -> tuple[Plan, ProgramRun]:
-        refuse_cluster_split(
-            ((item.type, item.inputs) for item in state.entries.values()), self.project
-        )
         plan, ran = offline.make_plan_with_run(self.project, state, progress, guarded=True)
         preflight.refuse_unknown_types(plan)
         preflight.refuse_protected_deletes(plan)

@@ -17,7 +17,6 @@ from warren.deploy.engines.pulumi.renewal import export_resources, list_entries,
 from warren.deploy.engines.pulumi.selection import find_selection
 from warren.deploy.engines.pulumi.silence import report_during_silence
 from warren.plan.model import Plan
-from warren.plan.nodes_ca import refuse_cluster_split
 from warren.plan.state import StateEntry
 from warren.project.progress import Progress
 from warren.project.project import Project
@@ -97,7 +96,6 @@ class PulumiEngine:
         settings = str(pulumi_state.write_settings_copy(self.project))
         workspace = cast("automation.LocalWorkspace", stack.workspace)
         stored = pulumi_recovery.read_state_summary(stack)
-        refuse_cluster_split(stored.inputs, self.project)
         stored.report_pending_creates(pulumi_state.suggest_refresh(self.project), progress)
         if stored.protected:
             # pulumi would find a protected resource that is to go only after it has changed others.

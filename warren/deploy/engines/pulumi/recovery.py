@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
@@ -43,7 +43,6 @@ class StateSummary:
         adoptable_creates: pending creations of resources that the next run can adopt.
         cloud_creates: URNs of the other pending creations. They may exist in a cloud, under an unknown ID.
         primary: the primary region after the last run; "" if there was none.
-        inputs: type and inputs of each resource.
         safeguards: those of `protected` that protect a component only by default.
     """
 
@@ -51,7 +50,6 @@ class StateSummary:
     adoptable_creates: list[str]
     cloud_creates: list[str]
     primary: str = ""
-    inputs: Sequence[tuple[str, Mapping[str, Any]]] = ()
     safeguards: Sequence[str] = ()
 
     def report_pending_creates(self, refresh: str, progress: Progress) -> None:
@@ -100,11 +98,10 @@ def read_state_summary(stack: automation.Stack) -> StateSummary:
         else:
             foreign.append(resource["urn"])
     primary = str(outputs[0].get("primary", "")) if outputs else ""
-    inputs = [(item["type"], item.get("inputs") or {}) for item in resources]
     safeguards = [
         item["urn"] for item in resources if item["type"] == SAFEGUARD and item.get("protect")
     ]
-    return StateSummary(protected, names, foreign, primary, inputs, safeguards)
+    return StateSummary(protected, names, foreign, primary, safeguards)
 
 
 def release_safeguards(stack: automation.Stack, urns: Sequence[str]) -> None:

@@ -8,11 +8,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping
 
-from warren.components.settings.models.stack import NODES_CA
-from warren.plan.comparison.consequences.images import (
-    CA_CHANGE_SPLITS_CLUSTER,
-    CA_CHANGE_TRUSTS_BOTH,
-)
 from warren.plan.comparison.consequences.model import Consequence, ResourceChange
 
 ValueRule = Callable[[str, str], str]
@@ -36,15 +31,6 @@ def describe_configuration_change(change: ResourceChange) -> Iterator[Consequenc
                 yield Consequence(
                     f"{key} {was or 'none'} -> {now or 'none'}: {text}", is_dangerous=True
                 )
-    was, now = _distribution_ca(old), _distribution_ca(new)
-    if was and now and was != now:
-        annotations = (change.new.get("metadata") or {}).get("annotations") or {}
-        both = annotations.get(NODES_CA) == "both"
-        yield Consequence(
-            f"Inter-node TLS trusts {now} instead of {was}. "
-            f"{CA_CHANGE_TRUSTS_BOTH if both else CA_CHANGE_SPLITS_CLUSTER}",
-            is_dangerous=not both,
-        )
     removed_plugins = _enabled_plugins(old) - _enabled_plugins(new)
     if removed_plugins:
         yield Consequence(
@@ -57,12 +43,6 @@ def describe_configuration_change(change: ResourceChange) -> Iterator[Consequenc
 def _parse_keys(text: str) -> dict[str, str]:
     pairs = (line.partition("=") for line in text.splitlines() if "=" in line)
     return {_OLD_KEY_NAMES.get(key.strip(), key.strip()): value.strip() for key, _, value in pairs}
-
-
-def _distribution_ca(data: Mapping[str, object]) -> str:
-    """Returns the CA file for inter-node TLS; "" if not set."""
-    match = re.search(r'cacertfile,"([^"]+)"', str(data.get("inter_node_tls.config", "")))
-    return match[1] if match else ""
 
 
 def _enabled_plugins(data: Mapping[str, object]) -> set[str]:

@@ -6,9 +6,6 @@ from collections.abc import Iterator, Mapping
 
 from warren.plan.comparison.consequences.model import Consequence, ConsequenceRule, ResourceChange
 
-_ONE_FOR_ALL_REGIONS = ("users-admin", "users-monitoring")
-"""Passwords of warren's own users in releases that used one for all regions."""
-
 
 def _describe_password_change(change: ResourceChange) -> Iterator[Consequence]:
     if change.name.endswith("-cookie"):
@@ -16,13 +13,6 @@ def _describe_password_change(change: ResourceChange) -> Iterator[Consequence]:
             yield Consequence(
                 "Running brokers get the new Erlang cookie, and their shovels and federation links reconnect."
             )
-    elif change.name in _ONE_FOR_ALL_REGIONS and change.kind == "removed":
-        user = change.name.removeprefix("users-")
-        yield Consequence(
-            f"User {user} gets a different password in each region (output operators); the old one "
-            "is refused.",
-            is_dangerous=True,
-        )
     elif change.is_deleted and not change.name.endswith("-digest-salt"):
         now = "it is replaced" if change.kind == "replaced" else "its user is removed"
         yield Consequence(f"Clients with this password are refused: {now}.", is_dangerous=True)

@@ -14,16 +14,6 @@ from warren.plan.comparison.consequences.model import Consequence
 
 RESTART = "The brokers restart one by one; clients reconnect."
 
-CA_CHANGE_SPLITS_CLUSTER = (
-    "Brokers with the old and the new CA can't form a cluster, so the rolling restart stops at the "
-    "first broker. Write `tls: { nodes_ca: both }` for this `up` (docs/upgrading.md)."
-)
-
-CA_CHANGE_TRUSTS_BOTH = (
-    "The brokers trust both CAs meanwhile (tls.nodes_ca), and restart one by one. Remove the key "
-    "afterwards, and run `up` again."
-)
-
 
 def describe_image_change(old: str, new: str) -> Consequence:
     """Returns the consequence of running image `new` instead of `old`."""

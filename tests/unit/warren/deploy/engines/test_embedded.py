@@ -7,7 +7,6 @@ import stat
 import subprocess
 import sys
 import time
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -52,25 +51,6 @@ def test_unregistered_resource_is_deleted(make_project, server):
     assert run_embedded_up(make_project(maps=1))["delete"] == 1
     assert f"{MAPS}map-1" not in server.objects
     assert f"{MAPS}map-0" in server.objects
-
-
-def test_update_that_would_split_the_cluster_by_ca_is_refused(make_project, server):
-    """Those of a release in which a region's nodes knew one another by the stack's CA alone."""
-    file = '[{server,[{cacertfile,"/etc/rabbitmq-tls/ca.crt"}]}].'
-    options = repr({"inter_node_tls.config": file})
-    run_embedded_up(
-        make_project(PROGRAM.replace('{"value": config.get("value") or "a"}', options), maps=1)
-    )
-    before = dict(server.objects)
-    engine = EmbeddedEngine(make_project(maps=1))
-    for refused in (engine.preview, engine.up):
-        with pytest.raises(WarrenError, match=r"nodes_ca: both .*Nothing was changed"):
-            refused(ignore_progress)
-    assert server.objects == before
-    both = make_project(maps=1)
-    agreed = replace(both, config={**both.config, "warren:tls": {"nodes_ca": "both"}})
-    assert run_embedded_up(agreed)["update"] == 1
-    run_embedded_up(make_project(maps=1))
 
 
 def test_deleting_a_protected_resource_is_refused_before_any_change(make_project, server):

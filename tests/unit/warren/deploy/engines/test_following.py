@@ -69,4 +69,3 @@ def test_previous_primary_is_read_from_the_pulumi_state(deployment, primary):
     found = read_state_summary(stack)
     assert found.primary == primary
     assert found.protected == (["brokers"] if deployment else [])
-    assert (KEPT["type"], {}) in found.inputs or not deployment

@@ -44,7 +44,7 @@ def east(backups, monkeypatch):
 
 
 def restore(*options):
-    command = ["restore", "--to", "1970-01-01T00:00:51Z", "--no-definitions", *options]
+    command = ["restore", "--at", "1970-01-01T00:00:51Z", "--no-definitions", *options]
     return CliRunner().invoke(app, command, catch_exceptions=False)
 
 

@@ -74,13 +74,13 @@ def test_only_own_and_abandoned_vhosts_and_users_are_deleted():
         ("--profile=x", "Choose one of"),
         ("--duration=0s", "Use 1s or more"),
         ("--duration=25h", "Use 1s to 1d"),
-        ("--html=.", "Cannot write"),
+        ("--report=.", "Cannot write"),
         ("--rate=0", "Add --yes"),
     ],
 )
 def test_invalid_arguments_are_refused_before_contacting_a_region(option, said):
     with mock.patch("warren.cli.load.load_outputs"):
-        done = CliRunner().invoke(app, ["load", "east", option])
+        done = CliRunner().invoke(app, ["load", "--region", "east", option])
     assert done.exit_code == 2
     assert said in done.output
 

@@ -55,7 +55,7 @@ def test_disconnect_closes_only_the_users_connections(brokers: dict[str, Any]) -
 
 def test_json_lists_only_the_chosen_regions(brokers: dict[str, Any]) -> None:
     brokers["west"].connections = connected("hangs")
-    code, lines = run_disconnect("--user", "producer", "--in", "west", "--json")
+    code, lines = run_disconnect("--user", "producer", "--region", "west", "--json")
     (region,) = json.loads("".join(lines))["regions"]
     assert (code, region["region"], region["hanging"]) == (0, "west", {"hangs": "a@b"})
 
@@ -71,7 +71,9 @@ def test_unreachable_region_is_reported_and_exits_with_1(brokers: dict[str, Any]
     assert lines[2].startswith(f"west: {silent}no answer")
 
 
-@pytest.mark.parametrize("wrong", [("--user", "produce"), ("--user", "producer", "--in", "est")])
+@pytest.mark.parametrize(
+    "wrong", [("--user", "produce"), ("--user", "producer", "--region", "est")]
+)
 def test_unknown_user_or_region_exits_with_2(
     brokers: dict[str, Any], wrong: tuple[str, ...]
 ) -> None:

@@ -1,11 +1,8 @@
 """Rules on single resources, for changes that no stack of the golden files can make."""
 
-import re
-
 import pytest
 
 from tests.golden.cases import Case, compare_case
-from warren.components.settings.models.stack import NODES_CA
 from warren.components.shared.kubernetes.load_balancer import build_replacement_options
 from warren.plan.comparison.consequences import ResourceChange, list_consequences
 from warren.plan.comparison.consequences.access import is_open_to_internet
@@ -118,22 +115,6 @@ def test_changed_cluster_name_is_a_danger():
 
 def test_adding_upstream_addresses_is_no_danger():
     assert dangers(DEFINITIONS, link(VERIFIED.format("a")), SEVERAL) == []
-
-
-def test_nodes_ca_change_is_a_danger_unless_both_are_trusted():
-    """Otherwise the first that is new would wait for ever for those that are old."""
-
-    def side(directory, **annotations):
-        options = f'[{{server,[{{cacertfile,"{directory}/ca.crt"}}]}}].'
-        data = {"rabbitmq.conf": "", "inter_node_tls.config": options}
-        return {"metadata": {"annotations": annotations}, "data": data}
-
-    old, new = side("/etc/rabbitmq-tls"), side("/etc/rabbitmq-distribution")
-    (found,) = dangers(CONFIGURATION, old, new)
-    assert re.search("trusts /etc/rabbitmq-distribution/ca.crt .*nodes_ca: both", found)
-    both = side("/etc/rabbitmq-distribution", **{NODES_CA: "both"})
-    assert not dangers(CONFIGURATION, old, both)
-    assert not dangers(CONFIGURATION, new, new)
 
 
 @pytest.mark.parametrize(

@@ -282,7 +282,7 @@ def test_the_verdict_is_the_exit_code(
         importlib.import_module("warren.cli.drill"), "load_outputs", lambda *_: KNOWN
     )
     where = ["drill", "--to", "west", "--exchange", "orders", "--queue", "work"]
-    how = ["--seconds", "0", "--max-pause", limit, "--cwd", str(tmp_path), "--yes", "--json"]
+    how = ["--duration", "0", "--max-pause", limit, "--cwd", str(tmp_path), "--yes", "--json"]
     done = CliRunner().invoke(app, [*where, *how])
     assert done.exit_code == code, done.output
     assert json.loads(done.stdout)["verdict"] == ("failed" if code else "passed")
