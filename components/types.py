@@ -812,43 +812,45 @@ class FederationLinkArgs(_FederationLinkArgs, total=False):
     vhost: str
     """The vhost, which has the same name in both regions. Default: `"/"`."""
 
-    exchanges: Required[str]
-    """Regular expression on exchange names. No queue may have the name of one of them. It covers an
-    exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$."""
+    prefetch: int
+    """Unacknowledged messages in transit, which other consumers can't get meanwhile. It limits the rate to
+    prefetch / round trip time. Default: `1000`."""
+
+    reconnect_delay: str
+    """Delay before a failed link reconnects. Default: `"5s"`."""
 
     follow_primary: bool
     """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
     false the link carries only what is published in the source itself. Default: `True`."""
 
-    prefetch: int
-    """Messages in flight; bounds the rate to prefetch / round trip. Default: `1000`."""
-
     ack_mode: Literal["on-confirm", "on-publish", "no-ack"]
     """Acknowledgement mode. Only on-confirm loses no messages; the others are faster. Default:
     `"on-confirm"`."""
 
-    reconnect_delay: str
-    """Delay before a failed link reconnects. Default: `"5s"`."""
+    heartbeat: int
+    """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
+    Default: `10`."""
 
     message_ttl: str | None
-    """Age at which messages that wait for the downstream are dropped; never by default. Default: `None`."""
+    """For an exchange as the source: age at which messages that wait for the link are dropped; never by
+    default. Default: `None`."""
 
     max_backlog: str | None
-    """Maximum size of the messages that wait for the downstream region, for each exchange. By default an
-    eighth of the disk space of the upstream region's brokers, less with more than four such queues.
-    Default: `None`."""
+    """For each exchange of your own clusters as the source: maximum size of the messages that wait for the
+    link. By default an eighth of the disk space of the source's brokers, less with more than four such
+    queues. Default: `None`."""
 
     overflow: Literal["reject-publish", "drop-head"]
     """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
     up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
     max_hops: int
-    """Maximum number of federation links that a message may cross. 1 prevents loops of links in both
-    directions. Default: `1`."""
+    """Maximum number of federation links that a message of an exchange may cross. 1 prevents loops of
+    links in both directions. Default: `1`."""
 
-    heartbeat: int
-    """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
-    Default: `10`."""
+    exchanges: Required[str]
+    """Regular expression on exchange names. No queue may have the name of one of them. It covers an
+    exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$."""
 
 
 class GcpExistingNetworkArgs(TypedDict, total=False):
@@ -1359,27 +1361,28 @@ class QueueFederationLinkArgs(_QueueFederationLinkArgs, total=False):
     vhost: str
     """The vhost, which has the same name in both regions. Default: `"/"`."""
 
-    queues: Required[str]
-    """Regular expression on queue names. Messages are moved, not copied. Only quorum and classic queues,
-    without a single active consumer."""
+    prefetch: int
+    """Unacknowledged messages in transit, which other consumers can't get meanwhile. It limits the rate to
+    prefetch / round trip time. Default: `1000`."""
+
+    reconnect_delay: str
+    """Delay before a failed link reconnects. Default: `"5s"`."""
 
     follow_primary: bool
     """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
     false the link carries only what is published in the source itself. Default: `True`."""
 
-    prefetch: int
-    """Unacknowledged messages in transit, which consumers in `from` can't get meanwhile. It limits the
-    rate to prefetch / round trip time. Default: `1000`."""
-
     ack_mode: Literal["on-confirm", "on-publish", "no-ack"]
-    """on-confirm alone loses nothing; the others are faster. Default: `"on-confirm"`."""
-
-    reconnect_delay: str
-    """Pause before a broken link is dialled again. Default: `"5s"`."""
+    """Acknowledgement mode. Only on-confirm loses no messages; the others are faster. Default:
+    `"on-confirm"`."""
 
     heartbeat: int
     """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
     Default: `10`."""
+
+    queues: Required[str]
+    """Regular expression on queue names. Messages are moved, not copied. Only quorum and classic queues,
+    without a single active consumer."""
 
 
 class SigV4Args(TypedDict, total=False):
@@ -1496,6 +1499,31 @@ class TopicPermissionArgs(TypedDict, total=False):
 class VhostUpstreamArgs(TypedDict, total=False):
     """A federation upstream. Policies name it by `federation-upstream` or `federation-upstream-pattern`."""
 
+    prefetch: int
+    """Unacknowledged messages in transit, which other consumers can't get meanwhile. It limits the rate to
+    prefetch / round trip time. Default: `1000`."""
+
+    reconnect_delay: str
+    """Delay before a failed link reconnects. Default: `"5s"`."""
+
+    message_ttl: str | None
+    """Age at which messages expire in the queue that the other cluster keeps for a federated exchange;
+    never by default. A deployed external upstream keeps this key and `expires` as they are. Default:
+    `None`."""
+
+    max_backlog: str | None
+    """For each exchange of your own clusters as the source: maximum size of the messages that wait for the
+    link. By default an eighth of the disk space of the source's brokers, less with more than four such
+    queues. Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
+
+    max_hops: int
+    """Maximum number of federation links that a message of an exchange may cross. 1 prevents loops of
+    links in both directions. Default: `1`."""
+
     external: str | None
     """A cluster of `warren:external`; the region's own by default. Default: `None`."""
 
@@ -1508,35 +1536,13 @@ class VhostUpstreamArgs(TypedDict, total=False):
     queue: str | None
     """Queue there; the name of the federated one by default. Default: `None`."""
 
-    prefetch: int
-    """Messages in flight. Default: `1000`."""
-
-    max_hops: int
-    """Federation links that a message of an exchange may cross. Default: `1`."""
-
     expires: str | None
     """Time without a connection after which that cluster deletes the queue that it keeps for a federated
     exchange; never by default. Default: `None`."""
 
-    message_ttl: str | None
-    """Age at which messages expire in the queue that the other cluster keeps for a federated exchange;
-    never by default. A deployed external upstream keeps this key and `expires` as they are. Default:
-    `None`."""
-
     queue_type: Literal["classic", "quorum"] | None
     """Type of the queue that the other cluster keeps for a federated exchange. By default quorum. A
     deployed upstream keeps its type. Default: `None`."""
-
-    max_backlog: str | None
-    """Without `external`: maximum size of the messages that wait for each federated exchange. By default
-    that of a link between regions. Default: `None`."""
-
-    overflow: Literal["reject-publish", "drop-head"]
-    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
-    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
-
-    reconnect_delay: str
-    """Delay before a failed link reconnects. Default: `"5s"`."""
 
     trust_user_id: bool
     """Keeps the user-id of messages. Default: `False`."""
@@ -1960,14 +1966,41 @@ class RemoteWriteArgs(TypedDict, total=False):
 class VhostShovelArgs(TypedDict, total=False):
     """A shovel within a region's cluster, or from or to a cluster outside the stack."""
 
+    prefetch: int
+    """Unacknowledged messages in transit, which other consumers can't get meanwhile. It limits the rate to
+    prefetch / round trip time. Default: `1000`."""
+
+    reconnect_delay: str
+    """Delay before a failed link reconnects. Default: `"5s"`."""
+
+    message_ttl: str | None
+    """For an exchange as the source: age at which messages that wait for the link are dropped; never by
+    default. Default: `None`."""
+
+    max_backlog: str | None
+    """For each exchange of your own clusters as the source: maximum size of the messages that wait for the
+    link. By default an eighth of the disk space of the source's brokers, less with more than four such
+    queues. Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
+
+    on_restart: Literal["repeat", "skip"] | None
+    """Required for a stream, or an exchange of a broker outside, as the source. Accepts what each restart
+    of the shovel does: repeat all messages since first or a numeric offset; or skip some with last,
+    next, an age, or such an exchange. Default: `None`."""
+
+    shared: bool
+    """Accepts that applications may also consume the queue that the shovel moves. Each message then goes
+    to either an application or the shovel, at random. Without it, such a shovel is refused between
+    regions, and gets a warning if it goes to a broker outside. Default: `False`."""
+
     source: Required[ShovelEndArgs]
     """What it consumes."""
 
     destination: Required[ShovelEndArgs]
     """Where it publishes. Without queue and exchange: to the exchange that each message was published to."""
-
-    prefetch: int
-    """Messages in flight. Default: `1000`."""
 
     consumer_arguments: Mapping[str, str | int | float | bool]
     """Arguments of its consumer, such as x-priority. Default: empty."""
@@ -1987,35 +2020,11 @@ class VhostShovelArgs(TypedDict, total=False):
     """With a destination `address`: message annotations to add. RabbitMQ 4.2 and later ignore them.
     Default: empty."""
 
-    shared: bool
-    """Says that applications may also consume the queue that the shovel moves to an external cluster.
-    Without it, such a shovel gets a warning. Default: `False`."""
-
-    message_ttl: str | None
-    """For a copy of an exchange of the stack: age at which waiting messages are dropped; never by default.
-    Default: `None`."""
-
-    max_backlog: str | None
-    """For a copy of an exchange of the stack: maximum size of the waiting messages. By default that of a
-    link between regions. Default: `None`."""
-
-    overflow: Literal["reject-publish", "drop-head"]
-    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
-    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
-
-    on_restart: Literal["repeat", "skip"] | None
-    """Required for a stream, or an external cluster's exchange, as the source. Accepts that a restart of
-    the shovel repeats all messages since its offset, or skips those published meanwhile. Default:
-    `None`."""
-
     forward_headers: bool
     """Adds the header x-shovelled. Default: `False`."""
 
     timestamp_header: bool
     """Adds the header x-shovelled-timestamp. Default: `False`."""
-
-    reconnect_delay: str
-    """Delay before a failed shovel reconnects. Default: `"5s"`."""
 
     regions: Sequence[str] | None
     """Regions that run it; `[primary]` follows a failover. By default the primary if its source is
@@ -2039,6 +2048,48 @@ class ShovelLinkArgs(_ShovelLinkArgs, total=False):
     vhost: str
     """The vhost, which has the same name in both regions. Default: `"/"`."""
 
+    prefetch: int
+    """Unacknowledged messages in transit, which other consumers can't get meanwhile. It limits the rate to
+    prefetch / round trip time. Default: `1000`."""
+
+    reconnect_delay: str
+    """Delay before a failed link reconnects. Default: `"5s"`."""
+
+    follow_primary: bool
+    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
+    false the link carries only what is published in the source itself. Default: `True`."""
+
+    ack_mode: Literal["on-confirm", "on-publish", "no-ack"]
+    """Acknowledgement mode. Only on-confirm loses no messages; the others are faster. Default:
+    `"on-confirm"`."""
+
+    heartbeat: int
+    """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
+    Default: `10`."""
+
+    message_ttl: str | None
+    """For an exchange as the source: age at which messages that wait for the link are dropped; never by
+    default. Default: `None`."""
+
+    max_backlog: str | None
+    """For each exchange of your own clusters as the source: maximum size of the messages that wait for the
+    link. By default an eighth of the disk space of the source's brokers, less with more than four such
+    queues. Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
+
+    on_restart: Literal["repeat", "skip"] | None
+    """Required for a stream, or an exchange of a broker outside, as the source. Accepts what each restart
+    of the shovel does: repeat all messages since first or a numeric offset; or skip some with last,
+    next, an age, or such an exchange. Default: `None`."""
+
+    shared: bool
+    """Accepts that applications may also consume the queue that the shovel moves. Each message then goes
+    to either an application or the shovel, at random. Without it, such a shovel is refused between
+    regions, and gets a warning if it goes to a broker outside. Default: `False`."""
+
     name: Required[str]
     """Name of the shovel, unique between the two regions in the vhost."""
 
@@ -2056,44 +2107,6 @@ class ShovelLinkArgs(_ShovelLinkArgs, total=False):
     """When the shovel deletes itself: never; after a number of messages, counted from its last start; or
     queue-length: after as many as were in the queue when it started, perhaps a few less with a prefetch
     over 1. `up` does not start it again; to run it again, change its name. Default: `"never"`."""
-
-    on_restart: Literal["repeat", "skip"] | None
-    """Required for a stream as the source. Accepts what each restart of the shovel does: repeat all
-    messages since first or an offset, or skip some with last, next or an age. Default: `None`."""
-
-    shared: bool
-    """Allows mode: move from a queue that applications may consume. Each message then goes to either an
-    application or the shovel, at random. Default: `False`."""
-
-    follow_primary: bool
-    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
-    false the link carries only what is published in the source itself. Default: `True`."""
-
-    prefetch: int
-    """Messages in flight; bounds the rate to prefetch / round trip. Default: `1000`."""
-
-    ack_mode: Literal["on-confirm", "on-publish", "no-ack"]
-    """on-confirm alone loses nothing; the others are faster. Default: `"on-confirm"`."""
-
-    reconnect_delay: str
-    """Delay before a failed shovel reconnects. Default: `"5s"`."""
-
-    message_ttl: str | None
-    """For an exchange as the source: age at which messages that wait for the downstream region are
-    dropped; never by default. Default: `None`."""
-
-    max_backlog: str | None
-    """For an exchange as the source: maximum size of the messages that wait for the downstream region. By
-    default an eighth of the disk space of the upstream region's brokers, less with more than four such
-    queues. Default: `None`."""
-
-    overflow: Literal["reject-publish", "drop-head"]
-    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
-    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
-
-    heartbeat: int
-    """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
-    Default: `10`."""
 
 
 class SynchronousArgs(TypedDict, total=False):
@@ -3174,43 +3187,45 @@ class FederationLinkKeywords(TypedDict, total=False):
     the link's queue, with its messages; never by default. A deployed link from such a broker keeps this
     argument and `message_ttl` as they are. Default: `None`."""
 
-    exchanges: Required[str]
-    """Regular expression on exchange names. No queue may have the name of one of them. It covers an
-    exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$."""
+    prefetch: int
+    """Unacknowledged messages in transit, which other consumers can't get meanwhile. It limits the rate to
+    prefetch / round trip time. Default: `1000`."""
+
+    reconnect_delay: str
+    """Delay before a failed link reconnects. Default: `"5s"`."""
 
     follow_primary: bool
     """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
     false the link carries only what is published in the source itself. Default: `True`."""
 
-    prefetch: int
-    """Messages in flight; bounds the rate to prefetch / round trip. Default: `1000`."""
-
     ack_mode: Literal["on-confirm", "on-publish", "no-ack"]
     """Acknowledgement mode. Only on-confirm loses no messages; the others are faster. Default:
     `"on-confirm"`."""
 
-    reconnect_delay: str
-    """Delay before a failed link reconnects. Default: `"5s"`."""
+    heartbeat: int
+    """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
+    Default: `10`."""
 
     message_ttl: str | None
-    """Age at which messages that wait for the downstream are dropped; never by default. Default: `None`."""
+    """For an exchange as the source: age at which messages that wait for the link are dropped; never by
+    default. Default: `None`."""
 
     max_backlog: str | None
-    """Maximum size of the messages that wait for the downstream region, for each exchange. By default an
-    eighth of the disk space of the upstream region's brokers, less with more than four such queues.
-    Default: `None`."""
+    """For each exchange of your own clusters as the source: maximum size of the messages that wait for the
+    link. By default an eighth of the disk space of the source's brokers, less with more than four such
+    queues. Default: `None`."""
 
     overflow: Literal["reject-publish", "drop-head"]
     """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
     up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
 
     max_hops: int
-    """Maximum number of federation links that a message may cross. 1 prevents loops of links in both
-    directions. Default: `1`."""
+    """Maximum number of federation links that a message of an exchange may cross. 1 prevents loops of
+    links in both directions. Default: `1`."""
 
-    heartbeat: int
-    """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
-    Default: `10`."""
+    exchanges: Required[str]
+    """Regular expression on exchange names. No queue may have the name of one of them. It covers an
+    exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$."""
 
 
 class ShovelLinkKeywords(TypedDict, total=False):
@@ -3240,6 +3255,48 @@ class ShovelLinkKeywords(TypedDict, total=False):
     destination_routing_key: str | None
     """Routing key; that of each message by default. Default: `None`."""
 
+    prefetch: int
+    """Unacknowledged messages in transit, which other consumers can't get meanwhile. It limits the rate to
+    prefetch / round trip time. Default: `1000`."""
+
+    reconnect_delay: str
+    """Delay before a failed link reconnects. Default: `"5s"`."""
+
+    follow_primary: bool
+    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
+    false the link carries only what is published in the source itself. Default: `True`."""
+
+    ack_mode: Literal["on-confirm", "on-publish", "no-ack"]
+    """Acknowledgement mode. Only on-confirm loses no messages; the others are faster. Default:
+    `"on-confirm"`."""
+
+    heartbeat: int
+    """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
+    Default: `10`."""
+
+    message_ttl: str | None
+    """For an exchange as the source: age at which messages that wait for the link are dropped; never by
+    default. Default: `None`."""
+
+    max_backlog: str | None
+    """For each exchange of your own clusters as the source: maximum size of the messages that wait for the
+    link. By default an eighth of the disk space of the source's brokers, less with more than four such
+    queues. Default: `None`."""
+
+    overflow: Literal["reject-publish", "drop-head"]
+    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
+    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
+
+    on_restart: Literal["repeat", "skip"] | None
+    """Required for a stream, or an exchange of a broker outside, as the source. Accepts what each restart
+    of the shovel does: repeat all messages since first or a numeric offset; or skip some with last,
+    next, an age, or such an exchange. Default: `None`."""
+
+    shared: bool
+    """Accepts that applications may also consume the queue that the shovel moves. Each message then goes
+    to either an application or the shovel, at random. Without it, such a shovel is refused between
+    regions, and gets a warning if it goes to a broker outside. Default: `False`."""
+
     mode: Required[Literal["move", "copy"]]
     """move: removes delivered messages from the queue in `from`. copy: keeps them; the source has to be an
     exchange or a stream."""
@@ -3248,44 +3305,6 @@ class ShovelLinkKeywords(TypedDict, total=False):
     """When the shovel deletes itself: never; after a number of messages, counted from its last start; or
     queue-length: after as many as were in the queue when it started, perhaps a few less with a prefetch
     over 1. `up` does not start it again; to run it again, change its name. Default: `"never"`."""
-
-    on_restart: Literal["repeat", "skip"] | None
-    """Required for a stream as the source. Accepts what each restart of the shovel does: repeat all
-    messages since first or an offset, or skip some with last, next or an age. Default: `None`."""
-
-    shared: bool
-    """Allows mode: move from a queue that applications may consume. Each message then goes to either an
-    application or the shovel, at random. Default: `False`."""
-
-    follow_primary: bool
-    """Whether a source that has a standby, or is one, stands for whichever of them is the primary. With
-    false the link carries only what is published in the source itself. Default: `True`."""
-
-    prefetch: int
-    """Messages in flight; bounds the rate to prefetch / round trip. Default: `1000`."""
-
-    ack_mode: Literal["on-confirm", "on-publish", "no-ack"]
-    """on-confirm alone loses nothing; the others are faster. Default: `"on-confirm"`."""
-
-    reconnect_delay: str
-    """Delay before a failed shovel reconnects. Default: `"5s"`."""
-
-    message_ttl: str | None
-    """For an exchange as the source: age at which messages that wait for the downstream region are
-    dropped; never by default. Default: `None`."""
-
-    max_backlog: str | None
-    """For an exchange as the source: maximum size of the messages that wait for the downstream region. By
-    default an eighth of the disk space of the upstream region's brokers, less with more than four such
-    queues. Default: `None`."""
-
-    overflow: Literal["reject-publish", "drop-head"]
-    """What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches
-    up; drop-head drops the oldest waiting messages. Default: `"reject-publish"`."""
-
-    heartbeat: int
-    """Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default is 5.
-    Default: `10`."""
 
 
 class MonitoringKeywords(TypedDict, total=False):

@@ -12,13 +12,15 @@ Json = dict[str, Any]
 
 
 def render_key_rows(model: Json, page: str = "") -> Iterator[str]:
-    """Yields a row for each key: name, type, default and meaning.
+    """Yields a row for each key: name, type, default and meaning. The kind and required keys come first.
 
     Args:
         page: the page with the tables of other models, if the rows are for another one.
     """
     required = set(cast("list[str]", model.get("required", [])))
-    for key, field in cast("Json", model["properties"]).items():
+    fields = cast("Json", model["properties"])
+    for key in sorted(fields, key=lambda key: key not in required and "const" not in fields[key]):
+        field = fields[key]
         default = "**required**" if key in required else _format_default(field)
         yield format_row(f"`{key}`", _format_type(field, page), default, describe_key(field))
 

@@ -22,6 +22,7 @@ from warren.components.link_definitions.outside import (
     list_replicated_backlogs,
     watch_outside_link,
 )
+from warren.components.link_definitions.parameters import define_upstream_set
 from warren.components.rabbitmq.broker.names import (
     LINKS_DIRECTORY,
     external_ca_file,
@@ -206,7 +207,7 @@ def _define_federation(link: OutsideFederation, login: ExternalParameters) -> _D
     policies: list[Definition] = []
     for exchange in link.exchanges:
         upstream_set = f"{FEDERATION_POLICY_PREFIX}{exchange}"
-        parameters.append(federation.define_upstream_set(vhost, upstream_set, [name]))
+        parameters.append(define_upstream_set(vhost, upstream_set, [name]))
         policies.append(define_federation_policy(vhost, exchange, upstream_set))
     return {"parameters": parameters, "policies": policies}
 

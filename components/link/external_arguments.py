@@ -12,6 +12,7 @@ from warren.components.link.external import ExternalLink
 from warren.components.regions.vhost_document import describe_region
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
+from warren.components.settings.models.link_options import LinkOptions, ShovelOptions
 from warren.components.settings.models.links.outside import (
     OutsideFederation,
     OutsideLink,
@@ -31,16 +32,8 @@ _SHOVEL_ENDS = (
     "destination_exchange",
     "destination_routing_key",
 )
-_SHOVEL_OPTIONS = (
-    "prefetch",
-    "reconnect_delay",
-    "shared",
-    "message_ttl",
-    "max_backlog",
-    "overflow",
-    "on_restart",
-)
-_OF_FEDERATION = ("exchanges", "prefetch", "reconnect_delay", "max_hops", "message_ttl")
+_SHOVEL_OPTIONS = tuple(ShovelOptions.model_fields)
+_OF_FEDERATION = ("exchanges", *LinkOptions.model_fields, "max_hops", "message_ttl")
 _USABLE = {
     "shovel": (*_SHOVEL_ENDS, *_SHOVEL_OPTIONS, "mode"),
     "federation": (*_OF_FEDERATION, "expires"),

@@ -1,7 +1,4 @@
-"""The parameters of the vhosts' own shovels and upstreams, and of a migration's upstreams.
-
-Keys: RabbitMQ, "Configuring Dynamic Shovels" and "Federation Reference".
-"""
+"""The parameters of the vhosts' own shovels and upstreams, and of a migration's upstreams."""
 
 from __future__ import annotations
 
@@ -9,7 +6,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from urllib.parse import quote, urlsplit
 
-from warren.components.link_definitions.shovel_parameters import local_uri
+from warren.components.link_definitions.parameters import (
+    Uris,
+    build_shovel_end,
+    define_shovel,
+    define_upstream,
+    local_uri,
+)
 from warren.components.rabbitmq.broker.names import (
     LINKS_DIRECTORY,
     external_ca_file,
@@ -17,13 +20,12 @@ from warren.components.rabbitmq.broker.names import (
 )
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.external import External
+from warren.components.settings.models.link_options import LinkOptions
 from warren.components.settings.models.topology.parameters import (
-    UPSTREAM_KEY,
     ShovelEnd,
     VhostShovel,
     VhostUpstream,
 )
-from warren.components.settings.values import duration_ms, duration_seconds
 from warren.components.shared.json_types import Definition
 from warren.components.shared.names.external import MIGRATION_UPSTREAM, fenced_local_uri
 
@@ -52,85 +54,46 @@ class ExternalParameters:
     def define(self, vhost: str, name: str, item: VhostShovel | VhostUpstream) -> Definition:
         """Returns the parameter of a vhost's shovel or upstream."""
         if isinstance(item, VhostShovel):
-            if queue := item.name_outbound_queue(vhost, name):
-                source = ShovelEnd.model_construct(vhost=item.source.vhost, queue=queue)
-                item = item.model_copy(update={"source": source})
-            return _define_parameter(vhost, "shovel", name, self._build_shovel(vhost, item))
-        value = self._build_upstream(vhost, item.with_link_defaults())
-        return _define_parameter(vhost, UPSTREAM_KEY, name, value)
+            return self._define_shovel(vhost, name, item)
+        remote = item.vhost or vhost
+        uri = (
+            local_uri(remote) if item.external is None else self._build_uris(item.external, remote)
+        )
+        return define_upstream(vhost, name, uri, item)
 
     def define_migration_upstream(self, vhost: str, cluster: str) -> Definition:
         """Returns the upstream through which a vhost's queues fetch from the old cluster."""
-        value = {
-            "uri": self._build_uris(cluster, vhost),
-            "consumer-tag": MIGRATION_UPSTREAM,
-            "trust-user-id": True,
-            "reconnect-delay": 1,
-        }
-        return _define_parameter(vhost, UPSTREAM_KEY, MIGRATION_UPSTREAM, value)
+        keys = {"consumer-tag": MIGRATION_UPSTREAM, "trust-user-id": True, "prefetch-count": None}
+        uri, options = self._build_uris(cluster, vhost), LinkOptions(reconnect_delay="1s")
+        return define_upstream(vhost, MIGRATION_UPSTREAM, uri, options, keys)
 
-    def _build_shovel(self, vhost: str, shovel: VhostShovel) -> Definition:
+    def _define_shovel(self, vhost: str, name: str, shovel: VhostShovel) -> Definition:
         # A closed region must not take messages that the primary's consumers wait for.
         local = (
             fenced_local_uri if shovel.has_external_source and self.has_shovel_user else local_uri
         )
 
-        def build_end(side: str, end: ShovelEnd) -> Definition:
+        def build_end(end: ShovelEnd) -> Definition:
             if end.external is not None and end.address is not None:
                 return {
-                    f"{side}-protocol": "amqp10",
-                    f"{side}-uri": self._build_amqp_1_0_uri(end.external, end.vhost),
-                    f"{side}-address": end.address,
-                    # Earlier releases of RabbitMQ declare nothing by AMQP 1.0, and refuse the key.
-                    f"{side}-predeclared": self.broker.is_at_least(4, 2) or None,
+                    "protocol": "amqp10",
+                    "uri": self._build_amqp_1_0_uri(end.external, end.vhost),
+                    "address": end.address,
+                    # RabbitMQ before 4.2 declares nothing by AMQP 1.0, and refuses the key.
+                    "predeclared": self.broker.is_at_least(4, 2) or None,
                 }
-            remote_vhost = end.vhost or vhost
-            return {
-                f"{side}-protocol": "amqp091",
-                f"{side}-uri": local(remote_vhost)
-                if end.external is None
-                else self._build_uris(end.external, remote_vhost),
-                f"{side}-queue": end.queue,
-                f"{side}-exchange": end.exchange,
-                f"{side}-exchange-key": end.routing_key,
-                f"{side}-predeclared": True,
-            }
+            remote = end.vhost or vhost
+            uri = local(remote) if end.external is None else self._build_uris(end.external, remote)
+            return build_shovel_end(uri, end.queue, end.exchange, end.routing_key)
 
-        value = build_end("src", shovel.source) | build_end("dest", shovel.destination)
-        if shovel.source.exchange is not None and shovel.source.routing_key is None:
-            value["src-exchange-key"] = "#"
-        return value | {
-            "src-prefetch-count": shovel.prefetch,
-            "src-consumer-args": shovel.consumer_arguments or None,
-            "dest-publish-properties": shovel.publish_properties or None,
-            "dest-properties": shovel.properties or None,
-            "dest-application-properties": shovel.application_properties or None,
-            "dest-message-annotations": shovel.message_annotations or None,
-            "dest-add-forward-headers": shovel.forward_headers,
-            "dest-add-timestamp-header": shovel.timestamp_header,
-            "reconnect-delay": duration_seconds(shovel.reconnect_delay),
-        }
+        source = shovel.source
+        if queue := shovel.name_outbound_queue(vhost, name):
+            source = ShovelEnd.model_construct(vhost=source.vhost, queue=queue)
+        elif source.exchange is not None and source.routing_key is None:
+            source = source.model_copy(update={"routing_key": "#"})
+        return define_shovel(vhost, name, build_end(source), build_end(shovel.destination), shovel)
 
-    def _build_upstream(self, vhost: str, upstream: VhostUpstream) -> Definition:
-        remote_vhost = upstream.vhost or vhost
-        return {
-            "uri": local_uri(remote_vhost)
-            if upstream.external is None
-            else self._build_uris(upstream.external, remote_vhost),
-            "exchange": upstream.exchange,
-            "queue": upstream.queue,
-            "prefetch-count": upstream.prefetch,
-            "max-hops": upstream.max_hops,
-            "expires": duration_ms(upstream.expires) if upstream.expires else None,
-            "message-ttl": duration_ms(upstream.message_ttl) if upstream.message_ttl else None,
-            "queue-type": upstream.queue_type,
-            "trust-user-id": upstream.trust_user_id,
-            # Otherwise a link that restarts deletes its queue there, with all messages.
-            "resource-cleanup-mode": "never",
-            "reconnect-delay": duration_seconds(upstream.reconnect_delay),
-        }
-
-    def _build_uris(self, name: str, vhost: str) -> str | list[str]:
+    def _build_uris(self, name: str, vhost: str) -> Uris:
         """Returns the AMQP 0-9-1 URI of a vhost in an external cluster, or a list if it has several."""
         cluster = self.clusters[name]
         query = [f"heartbeat={cluster.heartbeat}", "connection_timeout=10000"]
@@ -172,9 +135,3 @@ def _list_tls_options(name: str, cluster: External) -> list[str]:
         file = f"{LINKS_DIRECTORY}/{external_client_file(name)}"
         options += [f"certfile={file}", f"keyfile={file}"]
     return options
-
-
-def _define_parameter(vhost: str, component: str, name: str, value: Definition) -> Definition:
-    given = {key: item for key, item in value.items() if item is not None}
-    value = {"ack-mode": "on-confirm", **given}
-    return {"vhost": vhost, "component": component, "name": name, "value": value}

@@ -1,21 +1,19 @@
 """RabbitMQ definitions of exchange federation.
 
-Keys: RabbitMQ "Federation Reference", `rabbit_federation_parameters.erl`. The upstream and the policy live in
-the downstream region; the upstream region gets a user with permissions, and a limit for waiting messages.
+The upstream and the policy live in the downstream region; the upstream region gets a user with permissions,
+and a limit for waiting messages.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from warren.components.link_definitions import heartbeats
 from warren.components.link_definitions.contract import (
     DefinitionAdditions,
     LinkContext,
     LinkPermission,
-    choose_component,
 )
 from warren.components.link_definitions.objects import (
     FEDERATION_POLICY_PREFIX,
@@ -23,21 +21,23 @@ from warren.components.link_definitions.objects import (
     define_federation_policy,
     define_queue_policy,
 )
+from warren.components.link_definitions.parameters import (
+    build_upstream_probe,
+    define_upstream,
+    define_upstream_set,
+)
 from warren.components.settings.models.links import FederationLink
-from warren.components.settings.models.links.transports import UPSTREAM
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.settings.rabbitmq.names import (
     LINK_NAMES_BYTES,
     build_bounded_name_pattern,
     build_name_pattern,
 )
-from warren.components.settings.values import duration_seconds
 from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import (
     BacklogQueue,
     HeartbeatRoute,
     LinkMonitoring,
-    LinkStateProbe,
     RequiredBinding,
 )
 from warren.components.topology.definitions import BACKLOG_PRIORITY
@@ -64,12 +64,9 @@ def build_additions(
         bindings=heartbeats.define_bindings(list(sources)),
         parameters=[
             *(
-                {
-                    "vhost": link.vhost,
-                    "component": choose_component(link, "federation-upstream"),
-                    "name": link.from_,
-                    "value": build_upstream_value(link, stack),
-                }
+                define_upstream(
+                    link.vhost, link.from_, stack.upstream_uri(link, link.heartbeat), link
+                )
                 for link in incoming
             ),
             *_define_upstream_sets(incoming, stack),
@@ -114,7 +111,8 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
             for exchange in federated
         ),
         states=tuple(
-            build_state_probe(link.to, link.vhost, link.from_, exchange) for exchange in watched
+            build_upstream_probe(link.to, link.vhost, link.from_, "exchange", exchange)
+            for exchange in watched
         ),
         feeds=tuple(
             RequiredBinding(
@@ -122,7 +120,7 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
                 link.vhost,
                 exchange,
                 _link_queue_name(exchange, link, stack),
-                _exchange_label(exchange),
+                f"exchange {exchange}",
             )
             for exchange in watched
             if exchange in bound_exchanges
@@ -142,49 +140,13 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
     )
 
 
-def build_state_probe(region: str, vhost: str, upstream: str, exchange: str) -> LinkStateProbe:
-    return LinkStateProbe(
-        region=region,
-        path=UPSTREAM.status_path,
-        match={"upstream": upstream, "vhost": vhost, "exchange": exchange},
-        field="status",
-        good="running",
-        thing=_exchange_label(exchange),
-    )
-
-
 def _has_heartbeats(link: FederationLink) -> bool:
     """A closed region runs no link to the primary, so such a link's lag is the age of its backlog."""
     return link.primary_end != "to"
 
 
-def _exchange_label(exchange: str) -> str:
-    return f"exchange {exchange}"
-
-
 def _link_queue_name(exchange: str, link: FederationLink, stack: LinkContext) -> str:
     return upstream_queue_name(exchange, stack.cluster_names[link.to])
-
-
-def build_upstream_value(link: FederationLink, stack: LinkContext) -> dict[str, Any]:
-    """Returns the value of the parameter `federation-upstream`. It sets every key whose default is unsafe
-    or unclear.
-    """
-    return {
-        "uri": stack.upstream_uri(link, link.heartbeat),
-        "prefetch-count": link.prefetch,
-        # The server's default is 5, the documentation says 1, and 0 makes a reconnect storm.
-        "reconnect-delay": duration_seconds(link.reconnect_delay),
-        "ack-mode": link.ack_mode,
-        "trust-user-id": False,
-        "max-hops": link.max_hops,
-        # The default, classic, is not replicated, so the loss of its node would stop the link.
-        "queue-type": "quorum",
-        # The default deletes the upstream queue with all waiting messages when the link stops.
-        "resource-cleanup-mode": "never",
-        # No message-ttl: it would be an argument of the queue, and changing it would break the link for good.
-        # `_define_backlog_policy` sets it instead.
-    }
 
 
 def upstream_queue_name(exchange: str, downstream_cluster: str) -> str:
@@ -238,9 +200,7 @@ def _build_permission(link: FederationLink, stack: LinkContext) -> LinkPermissio
 
 def _define_backlog_policy(link: FederationLink, stack: LinkContext) -> Definition:
     """Limits the messages that wait for an unreachable region, whatever its link declares."""
-    limits = build_backlog_limits(
-        link.max_backlog, link.message_ttl, stack.choose_backlog_bytes(link), link.overflow
-    )
+    limits = build_backlog_limits(link, stack.choose_backlog_bytes(link))
     # A disconnected link returns all its unacknowledged messages, and a quorum queue's default limit is 20.
     limits["delivery-limit"] = -1
     pattern = _queue_name_pattern(_federated_exchanges(link, stack.topology), [link.to], stack)
@@ -273,11 +233,6 @@ def _define_upstream_sets(
         for (vhost, exchange), sources in _sources_by_exchange(incoming, stack.topology).items()
     }
     return [define_upstream_set(vhost, name, sources) for vhost, sources, name in sorted(wanted)]
-
-
-def define_upstream_set(vhost: str, name: str, upstreams: Sequence[str]) -> Definition:
-    members = [{"upstream": upstream} for upstream in upstreams]
-    return {"vhost": vhost, "component": "federation-upstream-set", "name": name, "value": members}
 
 
 def select_shared_objects(

@@ -9,6 +9,7 @@ from warren.components.link_definitions.contract import DefinitionAdditions, Lin
 from warren.components.link_definitions.objects import build_backlog_limits, define_queue_policy
 from warren.components.link_definitions.outbound_queues import (
     define_outbound_bindings,
+    define_outbound_policy,
     define_outbound_queue,
     define_queue_binding,
 )
@@ -59,13 +60,10 @@ def _define_outbound_objects(
         bindings = define_outbound_bindings(source, exchange, queue, declared)
     else:
         bindings = [define_queue_binding(source, exchange, queue, "#" if key is None else key, {})]
-    limits = build_backlog_limits(
-        shovel.max_backlog, shovel.message_ttl, stack.max_backlog_bytes[region], shovel.overflow
-    )
     return DefinitionAdditions(
         queues=[define_outbound_queue(source, queue)],
         bindings=bindings,
-        policies=[define_queue_policy(source, queue, re.escape(queue), limits, BACKLOG_PRIORITY)],
+        policies=[define_outbound_policy(source, queue, shovel, stack.max_backlog_bytes[region])],
     )
 
 
@@ -90,9 +88,8 @@ def _define_upstream_policies(
     pattern = (
         f"federation: {exchange} -> {re.escape(downstream)}:{_match_federated(declared, name)}"
     )
-    limits = build_backlog_limits(
-        upstream.max_backlog, None, stack.max_backlog_bytes[region], upstream.overflow
-    )
+    limits = build_backlog_limits(upstream, stack.max_backlog_bytes[region])
+    limits.pop("message-ttl", None)
     for kind, keys in (("quorum", {"delivery-limit": -1}), ("classic", {})):
         policy = define_queue_policy(
             source,

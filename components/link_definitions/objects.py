@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from warren.components.settings.models.topology.parameters import BacklogOverflow
+from warren.components.settings.models.link_options import BacklogOptions
 from warren.components.settings.rabbitmq.names import build_names_pattern
 from warren.components.settings.values import duration_ms, parse_quantity
 from warren.components.shared.json_types import Definition
@@ -47,17 +47,16 @@ def define_federation_policy(vhost: str, exchange: str, upstream_set: str) -> De
     }
 
 
-def build_backlog_limits(
-    size: str | None, ttl: str | None, default_bytes: int, overflow: BacklogOverflow
-) -> Definition:
+def build_backlog_limits(options: BacklogOptions, default_bytes: int) -> Definition:
     """Returns the keys of the policy that limits the size and the age of waiting messages.
 
     The topology Job does not lower the size below what waits (`warren_topology_backlogs.erl`).
     """
+    size = options.max_backlog
     limits: Definition = {
         "max-length-bytes": default_bytes if size is None else int(parse_quantity(size)),
-        "overflow": overflow,
+        "overflow": options.overflow,
     }
-    if ttl is not None:
-        limits["message-ttl"] = duration_ms(ttl)
+    if options.message_ttl is not None:
+        limits["message-ttl"] = duration_ms(options.message_ttl)
     return limits

@@ -15,6 +15,7 @@ from warren.components.link_definitions.contract import (
     LinkPermission,
 )
 from warren.components.link_definitions.outbound_queues import define_queue_binding
+from warren.components.link_definitions.parameters import build_shovel_end, define_shovel, local_uri
 from warren.components.link_definitions.replication import define_fanout_exchange
 from warren.components.link_definitions.roles import (
     HEARTBEAT,
@@ -22,18 +23,13 @@ from warren.components.link_definitions.roles import (
     incoming_role_queue,
     outgoing_role_queue,
 )
-from warren.components.link_definitions.shovel_parameters import (
-    DestinationEndpoint,
-    SourceEndpoint,
-    define_shovel,
-    local_uri,
-)
 from warren.components.settings.models.fence import Fence, ObserverRoute
+from warren.components.settings.models.link_options import LinkOptions
 from warren.components.settings.models.links.replication import VHOST
 from warren.components.shared.json_types import Definition
 
-RECONNECT_DELAY = 5
-"""Seconds before a shovel reconnects. No lease depends on it, and a lost region fails each attempt."""
+_SHOVEL_OPTIONS = LinkOptions(prefetch=1, reconnect_delay="5s")
+"""These shovels reconnect slowly: no lease depends on them, and a lost region fails each attempt."""
 
 
 def _name_inbox(source: str) -> str:
@@ -80,11 +76,10 @@ def _define_permission(route: ObserverRoute, stack: LinkContext) -> LinkPermissi
 def _define_shovel(route: ObserverRoute, stack: LinkContext) -> Definition:
     remote = stack.upstream_uri(route.link.model_copy(update={"vhost": VHOST}), HEARTBEAT)
     outgoing, incoming = outgoing_role_queue(route.target), incoming_role_queue(route.source)
-    if not route.is_pushed:
-        source = SourceEndpoint(remote, outgoing, prefetch=1)
-        destination = DestinationEndpoint(VHOST, queue=incoming)
-        return define_shovel(incoming, source, destination, reconnect_delay=RECONNECT_DELAY)
-    source = SourceEndpoint(local_uri(VHOST), outgoing, prefetch=1)
-    destination = DestinationEndpoint(VHOST, exchange=_name_inbox(route.source))
-    shovel = define_shovel(outgoing, source, destination, reconnect_delay=RECONNECT_DELAY)
-    return {**shovel, "value": {**shovel["value"], "dest-uri": remote}}
+    if route.is_pushed:
+        source = build_shovel_end(local_uri(VHOST), outgoing)
+        destination = build_shovel_end(remote, exchange=_name_inbox(route.source))
+        return define_shovel(VHOST, outgoing, source, destination, _SHOVEL_OPTIONS)
+    source = build_shovel_end(remote, outgoing)
+    destination = build_shovel_end(local_uri(VHOST), incoming)
+    return define_shovel(VHOST, incoming, source, destination, _SHOVEL_OPTIONS)

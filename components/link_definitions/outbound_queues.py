@@ -2,13 +2,21 @@
 
 from __future__ import annotations
 
-from warren.components.link_definitions.objects import define_queue
+import re
+
+from warren.components.link_definitions.objects import (
+    build_backlog_limits,
+    define_queue,
+    define_queue_policy,
+)
+from warren.components.settings.models.link_options import BacklogOptions
 from warren.components.settings.models.topology.routing import (
     bindings_from,
     find_alternate_exchange,
 )
 from warren.components.settings.models.topology.vhost import Vhost, exchange_type
 from warren.components.shared.json_types import Definition
+from warren.components.topology.definitions import BACKLOG_PRIORITY
 
 _CATCH_ALL = {"topic": "#", "fanout": "", "headers": ""}
 """Routing key that matches all messages, by exchange type. A headers exchange routes all messages to a
@@ -18,6 +26,13 @@ binding without arguments."""
 def define_outbound_queue(vhost: str, name: str) -> Definition:
     """Each reconnect counts as a delivery, and a quorum queue drops messages after 20 by default."""
     return define_queue(vhost, name, {"x-queue-type": "quorum", "x-delivery-limit": -1})
+
+
+def define_outbound_policy(
+    vhost: str, queue: str, options: BacklogOptions, default_bytes: int
+) -> Definition:
+    limits = build_backlog_limits(options, default_bytes)
+    return define_queue_policy(vhost, queue, re.escape(queue), limits, BACKLOG_PRIORITY)
 
 
 def define_outbound_bindings(

@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 
 from warren.components.link_definitions.contract import DefinitionAdditions
-from warren.components.link_definitions.federation import build_state_probe
-from warren.components.link_definitions.objects import build_backlog_limits, define_queue_policy
 from warren.components.link_definitions.outbound_queues import (
     define_outbound_bindings,
+    define_outbound_policy,
     define_outbound_queue,
     define_queue_binding,
 )
-from warren.components.link_definitions.shovel_parameters import shovel_state_probe
+from warren.components.link_definitions.parameters import build_shovel_probe, build_upstream_probe
 from warren.components.settings.models.links.outside import (
     OutsideFederation,
     OutsideLink,
@@ -29,7 +27,6 @@ from warren.components.shared.link_monitoring import (
     RequiredBinding,
     WatchedLink,
 )
-from warren.components.topology.definitions import BACKLOG_PRIORITY
 
 
 def define_outbound_objects(
@@ -47,10 +44,7 @@ def define_outbound_objects(
         bindings = define_outbound_bindings(link.vhost, exchange, queue, vhost)
     else:
         bindings = [define_queue_binding(link.vhost, exchange, queue, key, {})]
-    limits = build_backlog_limits(
-        shovel.max_backlog, shovel.message_ttl, default_bytes, shovel.overflow
-    )
-    policy = define_queue_policy(link.vhost, queue, re.escape(queue), limits, BACKLOG_PRIORITY)
+    policy = define_outbound_policy(link.vhost, queue, shovel, default_bytes)
     return DefinitionAdditions(
         queues=[define_outbound_queue(link.vhost, queue)], bindings=bindings, policies=[policy]
     )
@@ -85,7 +79,7 @@ def watch_outside_link(link: OutsideLink, topology: Topology) -> WatchedLink:
 
 def _watch_shovel(link: OutsideShovel, topology: Topology) -> LinkMonitoring:
     vhost, name = link.parameter
-    state = shovel_state_probe(link.region, vhost, name, f"shovel {name}")
+    state = build_shovel_probe(link.region, vhost, name, f"shovel {name}")
     watch = LinkMonitoring("shovels", states=(state,))
     source = link.shovel.source
     if link.outbound_queue and source.exchange:
@@ -101,9 +95,9 @@ def _watch_shovel(link: OutsideShovel, topology: Topology) -> LinkMonitoring:
 
 def _watch_federation(link: OutsideFederation) -> LinkMonitoring:
     vhost, name = link.parameter
-    states = [build_state_probe(link.region, vhost, name, exchange) for exchange in link.exchanges]
-    for queue in link.queues:
-        probe = build_state_probe(link.region, vhost, name, queue)
-        match = {"upstream": name, "vhost": vhost, "queue": queue}
-        states.append(replace(probe, match=match, thing=f"queue {queue}"))
-    return LinkMonitoring("exchanges", states=tuple(states))
+    states = tuple(
+        build_upstream_probe(link.region, vhost, name, kind, federated)
+        for kind, names in (("exchange", link.exchanges), ("queue", link.queues))
+        for federated in names
+    )
+    return LinkMonitoring("exchanges", states=states)

@@ -14,13 +14,16 @@ from warren.components.link_definitions.contract import (
     DefinitionAdditions,
     LinkContext,
     LinkPermission,
-    choose_component,
+)
+from warren.components.link_definitions.parameters import (
+    build_upstream_probe,
+    define_upstream,
+    define_upstream_set,
 )
 from warren.components.settings.models.links import QueueFederationLink
-from warren.components.settings.models.links.transports import UPSTREAM
 from warren.components.settings.models.topology.topology import Topology
-from warren.components.settings.values import duration_seconds
-from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe
+from warren.components.shared.json_types import Definition
+from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.topology.definitions import QueuePolicy
 
 
@@ -42,32 +45,9 @@ def build_additions(
             if link.from_ == region
         ],
         parameters=[
+            *(_define_link_upstream(link, stack) for link in incoming),
             *(
-                {
-                    "vhost": link.vhost,
-                    "component": choose_component(link, "federation-upstream"),
-                    "name": upstream_name(link.from_),
-                    "value": {
-                        "uri": stack.upstream_uri(link, link.heartbeat),
-                        "prefetch-count": link.prefetch,
-                        # The server's default is 5, the documentation says 1, and 0 causes a reconnect
-                        # storm.
-                        "reconnect-delay": duration_seconds(link.reconnect_delay),
-                        "ack-mode": link.ack_mode,
-                        "trust-user-id": False,
-                        # What the upstream's operator sees among the queue's consumers.
-                        "consumer-tag": f"warren.{link.to}",
-                    },
-                }
-                for link in incoming
-            ),
-            *(
-                {
-                    "vhost": vhost,
-                    "component": "federation-upstream-set",
-                    "name": _upstream_set_name(names),
-                    "value": [{"upstream": upstream_name(name)} for name in names],
-                }
+                define_upstream_set(vhost, _upstream_set_name(names), [*map(upstream_name, names)])
                 for vhost, names in sorted(
                     {(vhost, names) for (vhost, _), names in sources.items()}
                 )
@@ -88,14 +68,7 @@ def describe_monitoring(link: QueueFederationLink, stack: LinkContext) -> LinkMo
         things="queues",
         only_while_open=link.primary_end == "to",
         states=tuple(
-            LinkStateProbe(
-                region=link.to,
-                path=UPSTREAM.status_path,
-                match={"upstream": upstream_name(link.from_), "vhost": link.vhost, "queue": name},
-                field="status",
-                good="running",
-                thing=f"queue {name}",
-            )
+            build_upstream_probe(link.to, link.vhost, upstream_name(link.from_), "queue", name)
             for name in _federated_queues(link, stack.topology)
         ),
     )
@@ -106,6 +79,13 @@ def upstream_name(region: str) -> str:
     has other settings.
     """
     return f"{region}.queues"
+
+
+def _define_link_upstream(link: QueueFederationLink, stack: LinkContext) -> Definition:
+    uri = stack.upstream_uri(link, link.heartbeat)
+    # What the upstream's operator sees among the queue's consumers.
+    tag = {"consumer-tag": f"warren.{link.to}"}
+    return define_upstream(link.vhost, upstream_name(link.from_), uri, link, tag)
 
 
 def _federated_queues(link: QueueFederationLink, topology: Topology) -> Sequence[str]:

@@ -20,12 +20,9 @@ from warren.components.link_definitions.contract import (
     LinkPermission,
 )
 from warren.components.link_definitions.objects import define_queue
-from warren.components.link_definitions.shovel_parameters import (
-    DestinationEndpoint,
-    SourceEndpoint,
-    define_shovel,
-)
+from warren.components.link_definitions.parameters import build_shovel_end, define_shovel, local_uri
 from warren.components.settings.models.fence import Fence
+from warren.components.settings.models.link_options import LinkOptions
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.links.replication import VHOST
 from warren.components.shared.json_types import Definition
@@ -38,8 +35,8 @@ open."""
 
 HEARTBEAT = 5
 """Heartbeat timeout in seconds; a broken connection is detected after two to three times this."""
-RECONNECT_DELAY = 1
-"""Seconds before a shovel reconnects."""
+
+_SHOVEL_OPTIONS = LinkOptions(prefetch=1, reconnect_delay="1s")
 
 
 def outgoing_role_queue(region: str) -> str:
@@ -104,11 +101,9 @@ def list_probe_queues(region: str, fence: Fence) -> list[tuple[str, str]]:
 
 def _define_shovel(link: LinkBase, stack: LinkContext) -> Definition:
     incoming = incoming_role_queue(link.from_)
-    source = SourceEndpoint(
-        stack.upstream_uri(link, HEARTBEAT), outgoing_role_queue(link.to), prefetch=1
-    )
-    destination = DestinationEndpoint(link.vhost, queue=incoming)
-    return define_shovel(incoming, source, destination, reconnect_delay=RECONNECT_DELAY)
+    source = build_shovel_end(stack.upstream_uri(link, HEARTBEAT), outgoing_role_queue(link.to))
+    destination = build_shovel_end(local_uri(link.vhost), incoming)
+    return define_shovel(link.vhost, incoming, source, destination, _SHOVEL_OPTIONS)
 
 
 def define_latest_only_queue(vhost: str, name: str) -> Definition:

@@ -17,25 +17,22 @@ from warren.components.link_definitions.contract import (
     DefinitionAdditions,
     LinkContext,
     LinkPermission,
-    choose_component,
 )
-from warren.components.link_definitions.objects import build_backlog_limits, define_queue_policy
 from warren.components.link_definitions.outbound_queues import (
     define_outbound_bindings,
+    define_outbound_policy,
     define_outbound_queue,
 )
-from warren.components.link_definitions.shovel_parameters import (
-    DestinationEndpoint,
-    SourceEndpoint,
+from warren.components.link_definitions.parameters import (
+    build_shovel_end,
+    build_shovel_probe,
     define_shovel,
-    shovel_state_probe,
+    local_uri,
 )
 from warren.components.settings.models.links import ShovelLink
 from warren.components.settings.models.topology.topology import topology_in_region
-from warren.components.settings.values import duration_seconds
 from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
-from warren.components.topology.definitions import BACKLOG_PRIORITY
 
 
 def shovel_name(link: ShovelLink) -> str:
@@ -73,7 +70,12 @@ def build_additions(
             )
         ],
         parameters=[_define_link_shovel(link, stack) for link in links if link.to == region],
-        policies=[_define_backlog_policy(link, stack) for link, _ in copying],
+        policies=[
+            define_outbound_policy(
+                link.vhost, link.outbound_queue, link, stack.choose_backlog_bytes(link)
+            )
+            for link, _ in copying
+        ],
     )
 
 
@@ -89,7 +91,7 @@ def describe_monitoring(link: ShovelLink, stack: LinkContext) -> LinkMonitoring:
         only_while_open=link.primary_end == "to",
         backlog=(BacklogQueue(link.from_, link.vhost, _source_queue(link)),) if has_backlog else (),
         states=(
-            shovel_state_probe(
+            build_shovel_probe(
                 link.to,
                 link.vhost,
                 shovel_name(link),
@@ -108,30 +110,7 @@ def _source_queue(link: ShovelLink) -> str:
 
 
 def _define_link_shovel(link: ShovelLink, stack: LinkContext) -> Definition:
-    shovel = define_shovel(
-        shovel_name(link),
-        SourceEndpoint(
-            stack.upstream_uri(link, link.heartbeat),
-            _source_queue(link),
-            link.prefetch,
-            link.source.offset,
-            link.delete_after,
-        ),
-        DestinationEndpoint(
-            link.vhost,
-            exchange=link.destination.exchange,
-            routing_key=link.destination.routing_key,
-            queue=link.destination.queue,
-        ),
-        reconnect_delay=duration_seconds(link.reconnect_delay),
-        ack_mode=link.ack_mode,
-    )
-    return {**shovel, "component": choose_component(link, shovel["component"])}
-
-
-def _define_backlog_policy(link: ShovelLink, stack: LinkContext) -> Definition:
-    queue = link.outbound_queue
-    limits = build_backlog_limits(
-        link.max_backlog, link.message_ttl, stack.choose_backlog_bytes(link), link.overflow
-    )
-    return define_queue_policy(link.vhost, queue, re.escape(queue), limits, BACKLOG_PRIORITY)
+    end = link.destination
+    source = build_shovel_end(stack.upstream_uri(link, link.heartbeat), _source_queue(link))
+    destination = build_shovel_end(local_uri(link.vhost), end.queue, end.exchange, end.routing_key)
+    return define_shovel(link.vhost, shovel_name(link), source, destination, link)

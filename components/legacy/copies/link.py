@@ -32,12 +32,13 @@ from warren.components.link_definitions.outbound_queues import (
     define_outbound_bindings,
     define_queue_binding,
 )
-from warren.components.link_definitions.shovel_parameters import (
-    DestinationEndpoint,
-    SourceEndpoint,
+from warren.components.link_definitions.parameters import (
+    build_shovel_end,
+    build_shovel_probe,
     define_shovel,
-    shovel_state_probe,
+    local_uri,
 )
+from warren.components.settings.models.link_options import BacklogOptions, LinkOptions
 from warren.components.settings.models.topology.routing import reachable_queues
 from warren.components.settings.models.topology.topology import topology_in_region
 from warren.components.settings.models.topology.vhost import Vhost
@@ -122,14 +123,15 @@ def build_additions(
         ],
         parameters=[
             define_shovel(
+                link.vhost,
                 copy_stream_name(link.from_, exchange),
-                SourceEndpoint(
-                    stack.upstream_uri(link, link.heartbeat),
-                    outbound_queue_name(link.to, exchange),
-                    link.prefetch,
+                build_shovel_end(
+                    stack.upstream_uri(link, link.heartbeat), outbound_queue_name(link.to, exchange)
                 ),
-                DestinationEndpoint(link.vhost, exchange=copy_stream_name(link.from_, exchange)),
-                reconnect_delay=duration_seconds(link.reconnect_delay),
+                build_shovel_end(
+                    local_uri(link.vhost), exchange=copy_stream_name(link.from_, exchange)
+                ),
+                LinkOptions(prefetch=link.prefetch, reconnect_delay=link.reconnect_delay),
             )
             for link, exchange in _iterate_copied_exchanges(incoming, stack)
         ],
@@ -151,7 +153,7 @@ def describe_monitoring(link: CopyLink, stack: LinkContext) -> LinkMonitoring:
             for name in copied
         ),
         states=tuple(
-            shovel_state_probe(
+            build_shovel_probe(
                 link.to, link.vhost, copy_stream_name(link.from_, name), f"copy of {name}"
             )
             for name in copied
@@ -258,7 +260,10 @@ def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Definition]:
 def _define_upstream_policies(link: CopyLink, stack: LinkContext) -> list[Definition]:
     """Limits the backlog. A gap is reported until the stream would have deleted the message too."""
     waiting = build_backlog_limits(
-        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_], "drop-head"
+        BacklogOptions(
+            max_backlog=link.max_backlog, message_ttl=link.message_ttl, overflow="drop-head"
+        ),
+        stack.max_backlog_bytes[link.from_],
     )
     return [
         define_queue_policy(

@@ -15,13 +15,13 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing.region import ExistingRegion
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.external import AmqpUri, External
+from warren.components.settings.models.link_options import Ttl
 from warren.components.settings.models.links import FederationLink, ShovelLink
 from warren.components.settings.models.links.shovel import ShovelDestination, ShovelSource
 from warren.components.settings.models.monitoring import Monitoring
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.peer_record import PeerRecord
 from warren.components.settings.models.stack import LossName, Settings, Tls
-from warren.components.settings.models.topology.parameters import Lifetime
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User, VhostName
 from warren.components.settings.models.topology.vhost import Vhost
@@ -168,7 +168,7 @@ FederationLinkArguments = create_model(
     __doc__="Arguments of `FederationLink`.",
     key_generation=_KEY_GENERATION,
     expires=_define_field(
-        Lifetime | None,
+        Ttl | None,
         None,
         "With an `ExternalBroker` as the source: time without a connection after which that broker deletes "
         "the link's queue, with its messages; never by default. A deployed link from such a broker keeps "

@@ -9,7 +9,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator, Field
 
-from warren.components.settings.models.links.base import ReconnectDelay, Ttl, validate_ttl
+from warren.components.settings.models.link_options import ReconnectDelay, Ttl, validate_ttl
 from warren.components.settings.models.topology.users import VhostName
 from warren.components.settings.validation.model import Model
 from warren.components.settings.values import (

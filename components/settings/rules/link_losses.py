@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.link_options import OnRestart
 from warren.components.settings.models.links.base import LinkBase, enumerate_links
 from warren.components.settings.models.links.shovel import ShovelLink
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
-from warren.components.settings.models.topology.parameters import OnRestart, VhostShovel
+from warren.components.settings.models.topology.parameters import VhostShovel
 from warren.components.settings.models.topology.routing import list_fellow_queues, reachable_nodes
 from warren.components.settings.models.topology.topology import Topology, vhost_in_region
 from warren.components.settings.models.topology.vhost import Vhost

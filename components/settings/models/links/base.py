@@ -8,15 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Annotated, Literal, Self
+from typing import Literal, Self
 
-from pydantic import AfterValidator, Field, PrivateAttr
+from pydantic import Field, PrivateAttr
 
 from warren.components.settings.models.topology.users import VhostName
 from warren.components.settings.models.topology.vhost import Vhost
-from warren.components.settings.rabbitmq.arguments import MAX_TTL_MS
 from warren.components.settings.validation.model import Finding, Loc, Model
-from warren.components.settings.values import Duration, Label, Seconds, duration_ms, parse_quantity
+from warren.components.settings.values import Label, parse_quantity
 
 PRIMARY = "primary"
 """In the place of a region's name: whichever region is the primary."""
@@ -26,34 +25,6 @@ PARKING_QUEUE = "warren.parked"
 
 _HEARTBEAT_TO_PRIMARY = 5
 """Seconds. A lost primary's link holds the messages that it has fetched for up to three times this."""
-
-
-def validate_ttl(value: str) -> str:
-    """Refuses a message TTL that RabbitMQ would, and 0, with which a link loses each message that has to
-    wait."""
-    if not 0 < duration_ms(value) <= MAX_TTL_MS:
-        raise ValueError(
-            f"'{value}' is not a valid TTL; write a duration of up to 3650d, or null for none"
-        )
-    return value
-
-
-def _validate_reconnect_delay(value: str) -> str:
-    if duration_ms(value) == 0:
-        raise ValueError(f"'{value}' would reconnect without a delay; write for example 5s")
-    return value
-
-
-Ttl = Annotated[Duration, AfterValidator(validate_ttl)]
-"""How long messages wait for an unreachable region."""
-
-ReconnectDelay = Annotated[Seconds, AfterValidator(_validate_reconnect_delay)]
-"""A delay between two attempts to connect."""
-
-FOLLOW_PRIMARY_DESCRIPTION = (
-    "Whether a source that has a standby, or is one, stands for whichever of them is the primary. With false "
-    "the link carries only what is published in the source itself."
-)
 
 
 @dataclass(frozen=True)

@@ -3,29 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Annotated, Literal
+from typing import Literal
 
 from pydantic import Field
 
-from warren.components.settings.models.links.base import (
-    FOLLOW_PRIMARY_DESCRIPTION,
-    LinkBase,
-    LinkRoute,
-    ReconnectDelay,
-    Ttl,
-)
+from warren.components.settings.models.link_options import FederationOptions
+from warren.components.settings.models.links.base import LinkRoute
+from warren.components.settings.models.links.declared import DeclaredLink
 from warren.components.settings.models.topology.exchanges import (
     BUILT_IN_EXCHANGES,
     find_exchange,
     match_exchanges,
 )
-from warren.components.settings.models.topology.parameters import (
-    OVERFLOW_DESCRIPTION,
-    BacklogOverflow,
-)
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.validation.model import Finding
-from warren.components.settings.values import MAX_NAME_BYTES, Bytes, Regex
+from warren.components.settings.values import MAX_NAME_BYTES, Regex
 
 HEARTBEAT_QUEUE = "warren.heartbeats"
 """The queue in the downstream region that receives its links' heartbeats."""
@@ -34,7 +26,7 @@ UNFETCHED_POLICY = "warren.unfetched"
 """The policy in each region for the queues of removed links. The topology Job refers to it by name."""
 
 
-class FederationLink(LinkBase):
+class FederationLink(FederationOptions, DeclaredLink):
     """Exchange federation: republishes messages of an exchange in `from` to the same exchange in `to`.
 
     The downstream region (`to`) connects to the upstream (`from`) over AMQPS with a client certificate.
@@ -45,51 +37,11 @@ class FederationLink(LinkBase):
         description="Regular expression on exchange names. No queue may have the name of one of them. It "
         "covers an exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$."
     )
-    follow_primary: bool = Field(default=True, description=FOLLOW_PRIMARY_DESCRIPTION)
-    # AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
-    prefetch: Annotated[int, Field(ge=1, le=65535)] = Field(
-        default=1000, description="Messages in flight; bounds the rate to prefetch / round trip."
-    )
-    ack_mode: Literal["on-confirm", "on-publish", "no-ack"] = Field(
-        default="on-confirm",
-        description="Acknowledgement mode. Only on-confirm loses no messages; the others are faster.",
-    )
-    reconnect_delay: ReconnectDelay = Field(
-        default="5s", description="Delay before a failed link reconnects."
-    )
-    message_ttl: Ttl | None = Field(
-        default=None,
-        description="Age at which messages that wait for the downstream are dropped; never by default.",
-    )
-    max_backlog: Bytes | None = Field(
-        default=None,
-        description="Maximum size of the messages that wait for the downstream region, for each exchange. By "
-        "default an eighth of the disk space of the upstream region's brokers, less with more than four "
-        "such queues.",
-    )
-    overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
-    # RabbitMQ takes more, but a message crosses fewer links than there are regions.
-    max_hops: Annotated[int, Field(ge=1, le=16)] = Field(
-        default=1,
-        description="Maximum number of federation links that a message may cross. 1 prevents loops of "
-        "links in both directions.",
-    )
-    # RabbitMQ takes up to 65535. Below 5 a slow network ends links; above 600 a lost one goes unnoticed for
-    # over 20 minutes.
-    heartbeat: Annotated[int, Field(ge=5, le=600)] = Field(
-        default=10,
-        description="Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default "
-        "is 5.",
-    )
 
     @property
     def name(self) -> str:
         """Pair and vhost. For compatibility, this kind is not part of its name."""
         return f"{self.pair}:{self._escaped_vhost}"
-
-    def find_obstacles_to_following(self, end: str) -> Iterator[tuple[str, str]]:
-        del end
-        return iter(())
 
     def names_by_pattern_key(self, vhost: Vhost) -> Mapping[str, Collection[str]]:
         return {"exchanges": [*vhost.exchanges, *BUILT_IN_EXCHANGES]}

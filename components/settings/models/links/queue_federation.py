@@ -3,24 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Annotated, Literal
+from typing import Literal
 
 from pydantic import Field
 
-from warren.components.settings.models.links.base import (
-    FOLLOW_PRIMARY_DESCRIPTION,
-    LinkBase,
-    LinkRoute,
-    ReconnectDelay,
-    find_consumer_hazard,
-)
+from warren.components.settings.models.links.base import LinkRoute, find_consumer_hazard
+from warren.components.settings.models.links.declared import DeclaredLink
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import Regex
 
 
-class QueueFederationLink(LinkBase):
+class QueueFederationLink(DeclaredLink):
     """Queue federation: moves messages to the region with free consumers.
 
     A queue in `to` with free consumers gets messages from the queue with the same name in `from`. Consumers
@@ -33,30 +28,6 @@ class QueueFederationLink(LinkBase):
         description="Regular expression on queue names. Messages are moved, not copied. Only quorum and "
         "classic queues, without a single active consumer."
     )
-    follow_primary: bool = Field(default=True, description=FOLLOW_PRIMARY_DESCRIPTION)
-    # AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
-    prefetch: Annotated[int, Field(ge=1, le=65535)] = Field(
-        default=1000,
-        description="Unacknowledged messages in transit, which consumers in `from` can't get meanwhile. It "
-        "limits the rate to prefetch / round trip time.",
-    )
-    ack_mode: Literal["on-confirm", "on-publish", "no-ack"] = Field(
-        default="on-confirm", description="on-confirm alone loses nothing; the others are faster."
-    )
-    reconnect_delay: ReconnectDelay = Field(
-        default="5s", description="Pause before a broken link is dialled again."
-    )
-    # RabbitMQ takes up to 65535. Below 5 a slow network ends links; above 600 a lost one goes unnoticed for
-    # over 20 minutes.
-    heartbeat: Annotated[int, Field(ge=5, le=600)] = Field(
-        default=10,
-        description="Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default "
-        "is 5.",
-    )
-
-    def find_obstacles_to_following(self, end: str) -> Iterator[tuple[str, str]]:
-        del end
-        return iter(())
 
     def names_by_pattern_key(self, vhost: Vhost) -> Mapping[str, Collection[str]]:
         return {"queues": vhost.queues}

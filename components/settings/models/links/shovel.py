@@ -7,29 +7,18 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from warren.components.settings.models.links.base import (
-    FOLLOW_PRIMARY_DESCRIPTION,
-    PRIMARY,
-    LinkBase,
-    LinkRoute,
-    ReconnectDelay,
-    Ttl,
-    find_consumer_hazard,
-)
+from warren.components.settings.models.link_options import ShovelOptions
+from warren.components.settings.models.links.base import PRIMARY, LinkRoute, find_consumer_hazard
+from warren.components.settings.models.links.declared import DeclaredLink
 from warren.components.settings.models.topology.exchanges import (
     DISTRIBUTING_EXCHANGE_TYPES,
     find_exchange,
-)
-from warren.components.settings.models.topology.parameters import (
-    OVERFLOW_DESCRIPTION,
-    BacklogOverflow,
-    OnRestart,
 )
 from warren.components.settings.models.topology.routing import bindings_from
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
-from warren.components.settings.values import Bytes, Label, ObjectName, RoutingKey, StringFormat
+from warren.components.settings.values import Label, ObjectName, RoutingKey, StringFormat
 
 Age = Annotated[
     str,
@@ -78,7 +67,7 @@ class ShovelDestination(Model):
             yield "routing_key", "not valid with queue; remove it, or write exchange"
 
 
-class ShovelLink(LinkBase):
+class ShovelLink(ShovelOptions, DeclaredLink):
     """Shovel: consumes messages from one source in `from` and publishes them to one destination in `to`.
 
     `to` runs the shovel, and connects to `from` over AMQPS with a client certificate.
@@ -100,46 +89,6 @@ class ShovelLink(LinkBase):
         "last start; or queue-length: after as many as were in the queue when it started, "
         "perhaps a few less with a prefetch over 1. `up` does not start it again; to run it "
         "again, change its name.",
-    )
-    on_restart: OnRestart | None = Field(
-        default=None,
-        description="Required for a stream as the source. Accepts what each restart of the shovel does: "
-        "repeat all messages since first or an offset, or skip some with last, next or an age.",
-    )
-    shared: bool = Field(
-        default=False,
-        description="Allows mode: move from a queue that applications may consume. Each message then goes "
-        "to either an application or the shovel, at random.",
-    )
-    follow_primary: bool = Field(default=True, description=FOLLOW_PRIMARY_DESCRIPTION)
-    # AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
-    prefetch: Annotated[int, Field(ge=1, le=65535)] = Field(
-        default=1000, description="Messages in flight; bounds the rate to prefetch / round trip."
-    )
-    ack_mode: Literal["on-confirm", "on-publish", "no-ack"] = Field(
-        default="on-confirm", description="on-confirm alone loses nothing; the others are faster."
-    )
-    reconnect_delay: ReconnectDelay = Field(
-        default="5s", description="Delay before a failed shovel reconnects."
-    )
-    message_ttl: Ttl | None = Field(
-        default=None,
-        description="For an exchange as the source: age at which messages that wait for the downstream "
-        "region are dropped; never by default.",
-    )
-    max_backlog: Bytes | None = Field(
-        default=None,
-        description="For an exchange as the source: maximum size of the messages that wait for the "
-        "downstream region. By default an eighth of the disk space of the upstream region's brokers, less "
-        "with more than four such queues.",
-    )
-    overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
-    # RabbitMQ takes up to 65535. Below 5 a slow network ends links; above 600 a lost one goes unnoticed for
-    # over 20 minutes.
-    heartbeat: Annotated[int, Field(ge=5, le=600)] = Field(
-        default=10,
-        description="Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default "
-        "is 5.",
     )
 
     @property

@@ -10,16 +10,15 @@ from typing import Annotated, Literal, Self
 
 from pydantic import AfterValidator, Field, PrivateAttr
 
+from warren.components.settings.models.link_options import FederationOptions, ShovelOptions
 from warren.components.settings.rabbitmq.arguments import MAX_TTL_MS
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import (
-    Bytes,
     Duration,
     Label,
     ObjectName,
     RoutingKey,
     Scalar,
-    Seconds,
     duration_ms,
 )
 from warren.components.shared.context import shorten_name
@@ -31,9 +30,6 @@ UPSTREAM_KEY = "federation-upstream"
 UPSTREAM_PATTERN_KEY = "federation-upstream-pattern"
 """The key of a policy that names upstreams by a regular expression."""
 
-# AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
-_Prefetch = Annotated[int, Field(ge=1, le=65535)]
-
 AMQP_1_0_SECTIONS = ("properties", "application_properties", "message_annotations")
 """Keys of a shovel that set a section of AMQP 1.0 messages."""
 
@@ -44,39 +40,10 @@ _AMQP_1_0_PROPERTIES = (
 )  # fmt: skip
 
 
-def _require_delay(value: str) -> str:
-    if duration_ms(value) == 0:
-        raise ValueError(f"with '{value}' RabbitMQ would never reconnect; write for example 5s")
-    return value
-
-
-def _require_time(value: str) -> str:
-    if duration_ms(value) == 0:
-        raise ValueError(f"with '{value}' no message could wait; write for example 7d")
-    return value
-
-
 def _validate_message_ttl(value: str) -> str:
     if duration_ms(value) > MAX_TTL_MS:
         raise ValueError(f"'{value}' is longer than RabbitMQ allows; write 3650d or less")
     return value
-
-
-Lifetime = Annotated[Duration, AfterValidator(_require_time), AfterValidator(_validate_message_ttl)]
-"""How long a link's queue or its messages stay."""
-
-BacklogOverflow = Literal["reject-publish", "drop-head"]
-"""What a link's full outbound queue does."""
-
-OVERFLOW_DESCRIPTION = (
-    "What happens at max_backlog. reject-publish refuses the exchange's publishers until the link catches "
-    "up; drop-head drops the oldest waiting messages."
-)
-
-OnRestart = Literal["repeat", "skip"]
-"""What the user accepts of a shovel that can't go on where it has stopped."""
-
-_ReconnectDelay = Annotated[Seconds, AfterValidator(_require_delay)]
 
 
 class ShovelEnd(Model):
@@ -138,7 +105,7 @@ class _Follower(Model):
         return made
 
 
-class VhostShovel(_Follower):
+class VhostShovel(ShovelOptions, _Follower):
     """A shovel within a region's cluster, or from or to a cluster outside the stack."""
 
     source: ShovelEnd = Field(description="What it consumes.")
@@ -146,7 +113,6 @@ class VhostShovel(_Follower):
         description="Where it publishes. Without queue and exchange: to the exchange that each message was "
         "published to."
     )
-    prefetch: _Prefetch = Field(default=1000, description="Messages in flight.")
     consumer_arguments: dict[str, Scalar] = Field(
         default_factory=dict, description="Arguments of its consumer, such as x-priority."
     )
@@ -168,33 +134,9 @@ class VhostShovel(_Follower):
         description="With a destination `address`: message annotations to add. RabbitMQ 4.2 and later "
         "ignore them.",
     )
-    shared: bool = Field(
-        default=False,
-        description="Says that applications may also consume the queue that the shovel moves to an external "
-        "cluster. Without it, such a shovel gets a warning.",
-    )
-    message_ttl: Lifetime | None = Field(
-        default=None,
-        description="For a copy of an exchange of the stack: age at which waiting messages are "
-        "dropped; never by default.",
-    )
-    max_backlog: Bytes | None = Field(
-        default=None,
-        description="For a copy of an exchange of the stack: maximum size of the waiting "
-        "messages. By default that of a link between regions.",
-    )
-    overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
-    on_restart: OnRestart | None = Field(
-        default=None,
-        description="Required for a stream, or an external cluster's exchange, as the source. Accepts that a "
-        "restart of the shovel repeats all messages since its offset, or skips those published meanwhile.",
-    )
     forward_headers: bool = Field(default=False, description="Adds the header x-shovelled.")
     timestamp_header: bool = Field(
         default=False, description="Adds the header x-shovelled-timestamp."
-    )
-    reconnect_delay: _ReconnectDelay = Field(
-        default="5s", description="Delay before a failed shovel reconnects."
     )
     regions: list[Label] | None = Field(
         default=None,
@@ -276,7 +218,7 @@ class VhostShovel(_Follower):
         return made
 
 
-class VhostUpstream(_Follower):
+class VhostUpstream(FederationOptions, _Follower):
     """A federation upstream. Policies name it by `federation-upstream` or `federation-upstream-pattern`."""
 
     external: Label | None = Field(
@@ -292,16 +234,12 @@ class VhostUpstream(_Follower):
     queue: ObjectName | None = Field(
         default=None, description="Queue there; the name of the federated one by default."
     )
-    prefetch: _Prefetch = Field(default=1000, description="Messages in flight.")
-    # RabbitMQ sends the count as a signed number of 16 bits.
-    max_hops: Annotated[int, Field(ge=1, le=32767)] = Field(
-        default=1, description="Federation links that a message of an exchange may cross."
-    )
     expires: Duration | None = Field(
         default=None,
         description="Time without a connection after which that cluster deletes the queue that it keeps for "
         "a federated exchange; never by default.",
     )
+    # Here it is an argument of the queue, which a deployed upstream can't change, so 0 is valid too.
     message_ttl: Annotated[Duration, AfterValidator(_validate_message_ttl)] | None = Field(
         default=None,
         description="Age at which messages expire in the queue that the other cluster keeps for a federated "
@@ -311,15 +249,6 @@ class VhostUpstream(_Follower):
         default=None,
         description="Type of the queue that the other cluster keeps for a federated exchange. By default "
         "quorum. A deployed upstream keeps its type.",
-    )
-    max_backlog: Bytes | None = Field(
-        default=None,
-        description="Without `external`: maximum size of the messages that wait for each federated exchange. "
-        "By default that of a link between regions.",
-    )
-    overflow: BacklogOverflow = Field(default="reject-publish", description=OVERFLOW_DESCRIPTION)
-    reconnect_delay: _ReconnectDelay = Field(
-        default="5s", description="Delay before a failed link reconnects."
     )
     trust_user_id: bool = Field(default=False, description="Keeps the user-id of messages.")
     regions: list[Label] | None = Field(

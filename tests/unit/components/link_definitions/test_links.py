@@ -10,12 +10,7 @@ import yaml
 
 from tests.unit.components.link_definitions.estate import estate, link
 from warren.components.link_definitions import build_link_definitions, describe_link_monitoring
-from warren.components.link_definitions.shovel_parameters import (
-    DestinationEndpoint,
-    SourceEndpoint,
-    define_shovel,
-    local_uri,
-)
+from warren.components.link_definitions.parameters import local_uri
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
@@ -235,14 +230,18 @@ def test_a_shovel_that_has_ended_is_no_drift(after, count):
     assert len(find_drift(document, {**known, "global_parameters": [{"name": MEMORY}]})) == count
 
 
-def test_shovel_definition_has_its_source_and_one_destination() -> None:
+def test_the_local_uri_escapes_its_vhost() -> None:
     assert (local_uri("/"), local_uri("a.b")) == ("amqp:///%2F", "amqp:///a.b")
-    source = SourceEndpoint("amqps://x", "log")
-    how = {"reconnect_delay": 0, "ack_mode": "on-publish"}
-    value = define_shovel(
-        "s", source, DestinationEndpoint("/", exchange="orders", routing_key=""), **how
-    )["value"]
-    assert (value["dest-exchange-key"], value["ack-mode"]) == ("", "on-publish")
-    for destination in (DestinationEndpoint("/"), DestinationEndpoint("/", "a", queue="b")):
-        with pytest.raises(ValueError, match="an exchange or a queue"):
-            define_shovel("s", source, destination, reconnect_delay=5)
+
+
+def test_a_shovel_keeps_an_empty_routing_key_and_its_ack_mode() -> None:
+    keys = MOVED | {
+        "destination": {"exchange": "orders", "routing_key": ""},
+        "ack_mode": "on-publish",
+    }
+    shovel = link(kind="shovel", name="s", **keys)
+    (parameter,) = build_link_definitions("west", [shovel], ESTATE).parameters
+    assert (parameter["value"]["dest-exchange-key"], parameter["value"]["ack-mode"]) == (
+        "",
+        "on-publish",
+    )

@@ -19,6 +19,15 @@ def key(path):
     return lambda value: dev_with_changes(path, value)
 
 
+def upstream(name):
+    def build(value):
+        values = dev_with_changes("topology/vhosts/other", {})
+        values["topology"]["vhosts"]["shop"]["upstreams"] = {"u": {"vhost": "other", name: value}}
+        return values
+
+    return build
+
+
 def weight(value):
     values = dev_with_changes(f"{SHOP}/exchanges/ring", {"type": "x-consistent-hash"})
     values["broker"]["plugins"] = ["rabbitmq_consistent_hash_exchange"]
@@ -41,6 +50,10 @@ def weight(value):
         (key("broker/configuration/heartbeat"), 65535, 65536),
         (key("topology/limits/vhosts/max_connections"), 2_000_000, -2),
         (key("links/0/message_ttl"), "3650d", "3651d"),
+        (key("links/0/max_hops"), 32767, 32768),
+        (upstream("max_hops"), 32767, 32768),
+        (key("links/0/prefetch"), 65535, 65536),
+        (upstream("prefetch"), 65535, 65536),
         (weight, "10000", "10001"),
     ],
 )
