@@ -5,10 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Iterator
 
-from warren.components.settings.models.broker.broker import (
-    find_missing_exchange_plugin,
-    suggest_plugin_remedy,
-)
+from warren.components.settings.models.broker.broker import find_missing_exchange_plugin
+from warren.components.settings.models.broker.plugins import suggest_plugin_remedy
 from warren.components.settings.models.links.base import PARKING_QUEUE, PRIMARY
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.stack import Settings
@@ -100,7 +98,7 @@ def find_missing_exchange_plugins(settings: Settings) -> Iterator[Finding]:
                         yield (
                             ("topology", "vhosts", name, "exchanges", key, "type"),
                             f"{kind} needs the plugin {plugin}, which region '{region}' does not enable; "
-                            f"{suggest_plugin_remedy(plugin, place.broker)}",
+                            f"{suggest_plugin_remedy(plugin, place.broker.version)}",
                         )
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Iterator
 from typing import Annotated, Literal
 
@@ -24,6 +23,7 @@ from warren.components.settings.models.broker.configuration import (
     validate_keys_for_release,
 )
 from warren.components.settings.models.broker.placement import Placement
+from warren.components.settings.models.broker.plugins import find_plugin_warnings, validate_plugins
 from warren.components.settings.models.broker.pods import Pods
 from warren.components.settings.models.broker.resources import Resources, validate_resources
 from warren.components.settings.models.broker.service import (
@@ -32,8 +32,8 @@ from warren.components.settings.models.broker.service import (
     validate_extra_ports,
     validate_keys_of_type,
 )
-from warren.components.settings.rabbitmq.exchange_types import DELAYED, EXCHANGE_PLUGINS
-from warren.components.settings.rabbitmq.images import Image, is_official_image, parse_image_series
+from warren.components.settings.rabbitmq.exchange_types import EXCHANGE_PLUGINS
+from warren.components.settings.rabbitmq.images import Image, parse_image_series
 from warren.components.settings.rabbitmq.plugins import (
     DEFAULT_PLUGINS,
     DEFAULT_PLUGINS_SINCE_4_1,
@@ -43,7 +43,6 @@ from warren.components.settings.rabbitmq.plugins import (
 )
 from warren.components.settings.rabbitmq.releases import releases_since
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.validation.suggestions import suggest_similar
 from warren.components.settings.values import (
     Bytes,
     Cidr,
@@ -182,7 +181,7 @@ class Broker(Model):
         yield from validate_resources(self.resources, self.pods)
         yield from _validate_storage(self)
         yield from validate_keys_of_type(self.service)
-        yield from validate_plugins(self)
+        yield from validate_plugins(self.plugins, self.version, self.image)
         if self.configuration.additional:
             yield from validate_keys_for_release(
                 self.configuration.additional, self.version, self.image
@@ -218,7 +217,7 @@ class Broker(Model):
         return [
             *_find_storage_warnings(self),
             *_find_global_qos_warnings(self),
-            *find_plugin_warnings(self),
+            *find_plugin_warnings(self.plugins, self.version, self.image),
             *find_key_warnings(
                 self.configuration.additional, self.version, self.image, enabled_plugins(self)
             ),
@@ -288,52 +287,6 @@ def enabled_plugins(broker: Broker) -> frozenset[str]:
     return DEFAULT_PLUGINS | newer | logins | frozenset(broker.plugins)
 
 
-def validate_plugins(broker: Broker) -> Iterator[Finding]:
-    """Reports plugins that RabbitMQ's official image does not have."""
-    if is_official_image(broker.image):
-        for place, name, bundled in _find_unknown_plugins(broker):
-            remedy = "add it to an image of your own, see docs/rabbitmq.md"
-            if name == EXCHANGE_PLUGINS[DELAYED] and broker.is_at_least(4, 3):
-                remedy = suggest_plugin_remedy(name, broker)
-            hint = _suggest_plugin_spelling(name, bundled)
-            advice = f"{hint} Otherwise {remedy}" if hint else f"; {remedy}"
-            yield place, f"'{name}' is not in the image {broker.image}{advice}"
-
-
-def _suggest_plugin_spelling(name: str, bundled: list[str]) -> str:
-    """Suggests only a very close name, since unrelated plugins share `rabbitmq_` and `_exchange`."""
-    full_name = name if name.startswith("rabbit") else f"rabbitmq_{name}"
-    return suggest_similar(full_name, difflib.get_close_matches(full_name, bundled, cutoff=0.9))
-
-
-def find_plugin_warnings(broker: Broker) -> Iterator[Finding]:
-    """Reports names that look misspelt, for an image that may have any plugin."""
-    if not is_official_image(broker.image):
-        for place, name, bundled in _find_unknown_plugins(broker):
-            if hint := _suggest_plugin_spelling(name, bundled):
-                yield (
-                    place,
-                    f"RabbitMQ has no plugin '{name}', and brokers do not start unless the image has it"
-                    f"{hint}",
-                )
-
-
-def _find_unknown_plugins(broker: Broker) -> Iterator[tuple[tuple[str | int, ...], str, list[str]]]:
-    """Yields the place and name of each plugin that does not come with RabbitMQ, and the names of all that
-    do."""
-    if broker.plugins:
-        bundled = sorted(
-            {
-                name
-                for release in releases_since(parse_major_minor(broker.version))
-                for name in release.plugins
-            }
-        )
-        for index, name in enumerate(broker.plugins):
-            if name not in bundled:
-                yield ("plugins", index), name, bundled
-
-
 def enabled_protocols(broker: Broker) -> tuple[Protocol, ...]:
     """Returns the protocols of the enabled plugins, and of those that they need."""
     if not broker.plugins:
@@ -387,17 +340,3 @@ def find_missing_exchange_plugin(kind: str, broker: Broker) -> str | None:
         return None  # RabbitMQ's own since then (release notes of 4.3.0)
     plugin = EXCHANGE_PLUGINS.get(kind)
     return None if plugin is None or plugin in enabled_plugins(broker) else plugin
-
-
-def suggest_plugin_remedy(plugin: str, broker: Broker) -> str:
-    if plugin != EXCHANGE_PLUGINS[DELAYED]:
-        return f"add it to {name_key('broker.plugins')}"
-    if broker.is_at_least(4, 3):
-        return (
-            "it needs Mnesia, which RabbitMQ 4.3 and later do not have. Delay messages in a queue with "
-            "message_ttl and dead_letter_exchange"
-        )
-    return (
-        f"add it to {name_key('broker.plugins')}, and write an image that has it, since the official one "
-        "does not"
-    )
