@@ -10,9 +10,7 @@ from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.replication import VHOST, has_replication
 from warren.components.shared.argument_names import name_key, name_source
-from warren.components.shared.erlang_archive import is_archive_of
 from warren.components.state.fence import read_fence
-from warren.components.state.resources import DeployedResources, read_fields, read_property
 
 _Documents = Sequence[Mapping[str, Any]]
 
@@ -64,7 +62,7 @@ def validate_epoch(deployed: tuple[int, str], dr: Dr) -> Iterator[str]:
 
 
 def describe_promotion(
-    role: tuple[int, str], live_role: tuple[int, str] | None, dr: Dr, deployed: DeployedResources
+    role: tuple[int, str], live_role: tuple[int, str] | None, dr: Dr
 ) -> Iterator[str]:
     """Yields what a reviewer or an operator has to know about new roles.
 
@@ -77,19 +75,6 @@ def describe_promotion(
             f"regions ignore a lower one. This {name_source()} may be older than the last promotion"
         )
     if dr.epoch <= epoch or dr.primary == primary or live_role == (dr.epoch, dr.primary):
-        return
-    modules = ("warren_agent_promotion.erl", "warden_promotion.erl")
-    files = [
-        name
-        for outputs in deployed.values()
-        for name in read_fields(read_property(outputs, "data"))
-    ]
-    if not any(name in modules or is_archive_of("warren_agent", name) for name in files):
-        yield (
-            f"{name_key('warren:dr.primary')}: the agents are of an earlier release. Unless a command has "
-            f"promoted {dr.primary} already, nobody delivers the messages of {primary}: see "
-            "docs/upgrading.md"
-        )
         return
     promotion = (
         f"{name_key('warren:dr.primary')}: unless a command or an election has promoted {dr.primary} "

@@ -289,8 +289,7 @@ class UpdateCheck:
         settings = self._settings
         shared = self._shared
         if role is not None:
-            reachable = self._select_reachable(shared.deployed)
-            for text in definitions.describe_promotion(role, live_role, settings.dr, reachable):
+            for text in definitions.describe_promotion(role, live_role, settings.dr):
                 pulumi.log.warn(text)
         primary = self._choose_primary(live_role or role)
         rekeyed = list_rekeyed_regions(shared.deployed, settings)

@@ -38,11 +38,6 @@ def unpack_modules(archive: str) -> dict[str, str]:
     return json.loads(bz2.decompress(base64.b64decode(archive)))
 
 
-def is_archive_of(program: str, key: str) -> bool:
-    """Returns whether a ConfigMap's key is that of a program's modules, of any release."""
-    return key.startswith(f"{program}-") and key.endswith(ARCHIVE_SUFFIX)
-
-
 def strip_comments(source: str) -> str:
     """Returns Erlang source with its comment lines emptied, so that a stack trace has the file's lines."""
     return _COMMENT_LINE.sub("", source)

@@ -38,9 +38,13 @@ _OLDER_VERSION = re.compile(r"0\.\d\.")
 
 
 class OutputsError(Exception):
-    """The outputs are incomplete or have another format; the message contains the path."""
+    """The outputs are incomplete or have another format; the message contains the path.
 
-    def __init__(self, text: str, remedy: str = "Use the version that deployed it.") -> None:
+    Attributes:
+        remedy: the step for outputs that are too old or too new; otherwise "".
+    """
+
+    def __init__(self, text: str, remedy: str = "") -> None:
         super().__init__(text)
         self.remedy = remedy
 
@@ -151,7 +155,7 @@ class StackOutputs[Text]:
 
     def password(self: StackOutputs[str], region: str, user: str) -> str:
         """Returns the password of one of warren's own users in a region."""
-        return self.operators.get(region, self.users)[user]
+        return self.operators[region][user]
 
 
 _OUTPUT_CLASSES = (

@@ -1,4 +1,4 @@
-"""The life of an own program under one ledger, with the real engine: from 0.6.0 to a failover, and back."""
+"""The life of an own program under one ledger, with the real engine: an upgrade, a failover, and back."""
 
 import re
 

@@ -38,7 +38,7 @@ def list_state_records(entries: Sequence[StateEntry]) -> list[Record]:
         except OutputsError as error:
             raise WarrenError(
                 f"{entry.name} in the state is from another version of warren ({error}).",
-                error.remedy,
+                error.remedy or "Use the version that deployed it.",
             ) from None
         records.append(_locate_by_provider(replace(record, provider=entry.provider), providers))
     return records

@@ -57,7 +57,8 @@ def keep_source_queue(
 ) -> tuple[VhostShovel, list[str]]:
     """Returns the shovel to deploy, and warnings.
 
-    Up to 0.8.0 a copy read a temporary queue, which any change of the shovel deletes with its messages.
+    A copy that 0.8.0 or earlier has deployed still reads a temporary queue, which any change of the shovel
+    deletes with its messages.
     """
     if not shovel.has_outbound_queue or "src-exchange" not in deployed:
         return shovel, []

@@ -1,4 +1,4 @@
-"""A stack of release 0.6.0 with all links to and from the primary is upgraded, changed and refilled."""
+"""A stack of the last release with all links to and from the primary is upgraded, changed and refilled."""
 
 from __future__ import annotations
 

@@ -7,6 +7,7 @@ from dataclasses import replace
 from warren.components.shared.stack_outputs import OutputsError, StackOutputs, parse_stack_outputs
 from warren.errors import WarrenError
 from warren.project.declared_roles import DeclaredRoles
+from warren.project.suggestions import suggest_command
 from warren.values import Properties, reveal_secrets
 
 
@@ -21,7 +22,8 @@ def parse_outputs(stack: str, exported: Properties) -> StackOutputs[str]:
     except OutputsError as error:
         raise WarrenError(
             f"The outputs of stack '{stack}' are from another version of warren ({error}).",
-            error.remedy,
+            error.remedy
+            or f"Run {suggest_command('warren up')}, or use the version that deployed it.",
         ) from None
 
 

@@ -118,7 +118,7 @@ def read_records(cluster: Cluster, namespace: str | None) -> list[Record]:
     except OutputsError as error:
         raise WarrenError(
             f"The stack in context '{cluster.context}' is from another version of warren ({error}).",
-            error.remedy,
+            error.remedy or "Use the version that deployed it.",
         ) from None
     except KeyError, ValueError:
         raise WarrenError(

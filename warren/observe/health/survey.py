@@ -182,7 +182,7 @@ class HealthSurvey:
 
     def _make_admin_login(self) -> Login:
         outputs = self._outputs
-        password = outputs.operators.get(self._region, outputs.users).get(ADMIN, "")
+        password = outputs.operators.get(self._region, {}).get(ADMIN, "")
         with suppress(*ACCESS_ERRORS):  # the outputs' password remains
             password = self._access.read_password(ADMIN)
         return self._access.make_login(ADMIN, password)

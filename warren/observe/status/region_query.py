@@ -197,7 +197,7 @@ def _query_pods(brokers: RegionBrokers, answers: RegionAnswers) -> None:
     """Queries the agents, and then a broker that they find running."""
     name, outputs, cluster, pods = brokers.name, brokers.outputs, brokers.cluster, brokers.pods
     try:
-        if name in outputs.operators or _USER in outputs.users:
+        if name in outputs.operators:
             password = outputs.password(name, _USER)
         else:  # as with `--break-glass`
             password = brokers.read_password(_USER)

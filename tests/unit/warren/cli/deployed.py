@@ -25,7 +25,7 @@ OUTPUTS = {
     "links": [],
     "names": None,
     "ca": "",
-    "users": {"monitoring": "x"},
+    "users": {},
     "operators": {"east": {"monitoring": "x"}},
     "version": "0.11.0",
 }

@@ -220,9 +220,9 @@ def test_named_context_keeps_the_remedy_for_its_proxy(tmp_path):
     assert "Name an HTTP proxy in proxy-url" in str(result.exception)
 
 
-def test_a_cluster_without_a_record_asks_for_one_update(clusters, state, tmp_path):
+def test_a_cluster_without_a_record_names_the_option_or_the_update(clusters, state, tmp_path):
     del clusters.east.objects[f"{SECRETS}/{OUTPUTS_SECRET}"]
-    assert "pulumi up" in str(run("status --context east=of-east", tmp_path).exception)
+    assert "Correct --context" in str(run("status --context east=of-east", tmp_path).exception)
     state[:] = [entry for entry in state if entry.type != SECRET]
     assert "pulumi up --stack live" in str(run("status", tmp_path / "own").exception)
 
