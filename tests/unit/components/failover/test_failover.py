@@ -11,6 +11,7 @@ import warren.components as mq
 from tests.support import components_page as page
 from warren import testing
 from warren.components import coredns
+from warren.components.shared.internals import get_internals
 from warren.components.shared.stack_outputs import OUTPUTS_KEY, decode_outputs_copy
 
 EAST = {"host": "192.0.2.1", "cluster_name": "shop-east-east", "egress": ["198.51.100.0/24"]}
@@ -74,7 +75,8 @@ def test_a_regions_stack_has_no_resource_of_its_peer_and_knows_its_name():
     assert json.loads(text)["clusters"] == ["shop-east-east"]
     document = stack.find_one("Secret", "shop-west").inputs["stringData"]["definitions.json"]
     assert json.loads(document)["owner"]["regional"] is True
-    assert make_roles(peers={"west": stack.outputs["peer"]}).peers["west"].primary == "east"
+    roles = make_roles(peers={"west": stack.outputs["peer"]})
+    assert get_internals(roles).peers["west"].primary == "east"
 
 
 def test_a_witness_votes_and_synchronous_queues_reach_the_brokers():
