@@ -2174,7 +2174,7 @@ class BackupArgs(TypedDict, total=False):
 
     schedule: str | None
     """When backups are taken, as in a crontab, in UTC; null for `warren backup` alone. Take them before a
-    standby's history, or its standby copies, run out of room. Default: `"0 * * * *"`."""
+    standby's history runs out of room. Default: `"0 * * * *"`."""
 
     keep: str
     """How far back a restore can go. Older backups are deleted, unless a restore to this time needs them.
@@ -2182,15 +2182,11 @@ class BackupArgs(TypedDict, total=False):
 
     queues: str | None
     """Replicated queues whose messages are backed up; null for none, which a stack or a cluster without a
-    standby has to write. None by default if `exchanges` leaves anything out. Default: `".*"`."""
+    standby has to write. Default: `".*"`."""
 
     definitions_only: Sequence[str]
     """A stack's further regions, which have applications and can't become primary. Their messages can't be
     backed up, so a backup of messages is refused until it names them here. Default: empty."""
-
-    exchanges: str | None
-    """Exchanges whose messages are backed up, among those with a standby copy; null for definitions alone.
-    Default: `".*"`."""
 
     image: Input[str]
     """An image with a shell and restic 0.17.1 or later, statically linked. Default:

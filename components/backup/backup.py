@@ -9,7 +9,6 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any
 
 import pulumi
 from pulumi_kubernetes import batch, core, meta
@@ -17,20 +16,18 @@ from pulumi_kubernetes import batch, core, meta
 from warren.components.backup.buckets import ManagedBucket
 from warren.components.backup.pod import STORAGE_CA, build_backup_pod
 from warren.components.backup.storage import StorageAccess, resolve_storage_access
-from warren.components.rabbitmq.broker.names import AMQPS_PORT, MANAGEMENT_PORT, BrokerNames
+from warren.components.rabbitmq.broker.names import MANAGEMENT_PORT, BrokerNames
 from warren.components.settings.models.backup import Backup as BackupSettings
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.users import ADMIN
 from warren.components.settings.values import duration_ms
 from warren.components.shared.context import Context
-from warren.components.shared.document_compression import pack_document
 from warren.components.shared.inputs import apply_nested, as_input, as_input_map
 from warren.components.shared.kubernetes import (
     NetworkPolicyArgs,
     Workload,
     create_network_policy,
     pack_erlang_program,
-    read_copies_modules,
     read_erlang_modules,
 )
 from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, STORAGE_KEY
@@ -55,7 +52,6 @@ class BackupArgs:
     Attributes:
         broker: the region's broker settings; the job runs in the broker's image.
         password: the secret that encrypts the repository.
-        copies: the standby copies to back up, as the agents' configuration has them.
         sources: the regions whose messages each region backs up.
         places: each region's cloud region or location.
         buckets: the bucket of each region with `managed` storage (`create_buckets`).
@@ -67,7 +63,6 @@ class BackupArgs:
     settings: BackupSettings
     broker: Broker
     password: pulumi.Input[str]
-    copies: Sequence[Mapping[str, Any]]
     sources: Mapping[str, Sequence[str]]
     places: Mapping[str, str | None] = field(default_factory=dict[str, str | None])
     buckets: Mapping[str, ManagedBucket] = field(default_factory=dict[str, ManagedBucket])
@@ -87,11 +82,9 @@ class Backup(pulumi.ComponentResource):
         storage = args.settings.storage_for_region(args.region)
         storage_access = _find_access(args, args.region)
 
-        def metadata(
-            object_name: str = BACKUP_OBJECT_NAME, /, **annotations: pulumi.Input[str]
-        ) -> meta.v1.ObjectMetaArgs:
+        def metadata(**annotations: pulumi.Input[str]) -> meta.v1.ObjectMetaArgs:
             return meta.v1.ObjectMetaArgs(
-                name=object_name,
+                name=BACKUP_OBJECT_NAME,
                 namespace=names.namespace,
                 labels=labels,
                 annotations=annotations or None,
@@ -112,17 +105,6 @@ class Backup(pulumi.ComponentResource):
             ),
             core.v1.ConfigMap(
                 resource_name, metadata=metadata(), data=_render_files(args, names), opts=child
-            ),
-            # A ConfigMap of its own, since it can reach the size limit.
-            core.v1.ConfigMap(
-                f"{resource_name}-copies",
-                metadata=metadata(f"{BACKUP_OBJECT_NAME}-copies"),
-                data={
-                    "copies.json": pack_document(
-                        json.dumps({"copies": args.copies}, sort_keys=True)
-                    )
-                },
-                opts=child,
             ),
         ]
         if args.broker.network_policies and storage_access.egress:
@@ -173,15 +155,10 @@ def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, pulumi.Inpu
     configuration = {
         "region": args.region,
         "host": f"{names.client_service}.{names.namespace}.svc",
-        "amqps_port": AMQPS_PORT,
         "management_port": MANAGEMENT_PORT,
         "admin": ADMIN,
         "keep_ms": duration_ms(settings.keep),
-        "copies": [
-            {key: copy[key] for key in ("source", "vhost", "exchange", "stream")}
-            for copy in args.copies
-        ],
-        **({"replicas": args.replicas, "queues": settings.queue_pattern} if args.replicas else {}),
+        **({"replicas": args.replicas, "queues": settings.queues} if args.replicas else {}),
     }
     repositories = {
         region: {
@@ -193,10 +170,7 @@ def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, pulumi.Inpu
         for region, sources in args.sources.items()
         for storage in [settings.storage_for_region(region)]
     }
-    more_modules = {
-        **(read_copies_modules("warren_backup") if args.copies else {}),
-        **{module: read_erlang_modules("warren_topology")[module] for module in SHARED_MODULES},
-    }
+    more_modules = {name: read_erlang_modules("warren_topology")[name] for name in SHARED_MODULES}
     return {
         **pack_erlang_program("warren_backup", more_modules),
         "backup.json": json.dumps(configuration, sort_keys=True),

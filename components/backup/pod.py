@@ -1,4 +1,4 @@
-"""The pod that takes a backup: the broker's image, for Erlang and an AMQP client, with restic copied in."""
+"""The pod that takes a backup: the broker's image, for Erlang, with restic copied in."""
 
 from __future__ import annotations
 
@@ -33,7 +33,6 @@ _COPY_RESTIC_SCRIPT = (
 
 _BACKUP_SCRIPT = f"""
 escript {_CONFIG_DIRECTORY}/compile.escript {_WORK_DIRECTORY}/ebin
-export ERL_LIBS="$(dirname "$(readlink -f "$(command -v rabbitmq-server)")")/../plugins"
 exec erl -noshell {LOW_CPU_FLAGS} +Q 1024 -pa {_WORK_DIRECTORY}/ebin \
 -run warren_backup main {_CONFIG_DIRECTORY} {_WORK_DIRECTORY}/backup {RESTIC_PATH}
 """
@@ -123,7 +122,6 @@ def _build_volumes(names: BrokerNames) -> list[core.v1.VolumeArgs]:
         default_mode=0o440,
         sources=[
             project_config_map(BACKUP_OBJECT_NAME),
-            project_config_map(f"{BACKUP_OBJECT_NAME}-copies"),
             project_secret(BACKUP_OBJECT_NAME, "password", "backup-password"),
             project_secret(user_secret_name(ADMIN), "password", "admin-password"),
             project_secret(f"{names.name}-tls", "ca.crt", "ca.crt"),

@@ -56,47 +56,32 @@ def build_additions(region: str, fence: Fence, stack: LinkContext) -> Definition
     return DefinitionAdditions(
         vhosts=[VHOST],
         permissions=[
-            LinkPermission(stack.link_user(link), vhost, read=[re.escape(outgoing_role_queue(to))])
+            LinkPermission(stack.link_user(link), VHOST, read=[re.escape(outgoing_role_queue(to))])
             for to, link in fence.outbound_links(region).items()
-            for vhost in fence.list_heartbeat_vhosts(link)
         ],
         queues=[
             define_latest_only_queue(vhost, name)
             for vhost, name in (
                 *list_outgoing_queues(region, fence),
                 *list_incoming_queues(region, fence),
-                *list_probe_queues(region, fence),
+                (VHOST, PROBE_QUEUE),
             )
         ],
         parameters=[
-            _define_shovel(link.model_copy(update={"vhost": vhost}), stack)
+            _define_shovel(link.model_copy(update={"vhost": VHOST}), stack)
             for link in fence.inbound_links(region).values()
-            for vhost in fence.list_heartbeat_vhosts(link)
         ],
     )
 
 
 def list_outgoing_queues(region: str, fence: Fence) -> list[tuple[str, str]]:
     """Returns vhost and name of the queues with a region's role for the other regions."""
-    return [
-        (vhost, outgoing_role_queue(target))
-        for target, link in fence.outbound_links(region).items()
-        for vhost in fence.list_heartbeat_vhosts(link)
-    ]
+    return [(VHOST, outgoing_role_queue(target)) for target in fence.outbound_links(region)]
 
 
 def list_incoming_queues(region: str, fence: Fence) -> list[tuple[str, str]]:
     """Returns vhost and name of the queues in which a region receives the other regions' roles."""
-    return [
-        (vhost, incoming_role_queue(source))
-        for source, link in fence.inbound_links(region).items()
-        for vhost in fence.list_heartbeat_vhosts(link)
-    ]
-
-
-def list_probe_queues(region: str, fence: Fence) -> list[tuple[str, str]]:
-    """Returns vhost and name of a region's `PROBE_QUEUE`, and first of a former one."""
-    return [(vhost, PROBE_QUEUE) for vhost in fence.list_probe_vhosts(region)]
+    return [(VHOST, incoming_role_queue(source)) for source in fence.inbound_links(region)]
 
 
 def _define_shovel(link: LinkBase, stack: LinkContext) -> Definition:

@@ -23,11 +23,7 @@ from warren.components.shared.stack_outputs import (
 
 
 def build_link_context(
-    context: Context,
-    settings: Settings,
-    upstreams: Mapping[str, Upstream] | None = None,
-    *,
-    has_former_queues: bool = False,
+    context: Context, settings: Settings, upstreams: Mapping[str, Upstream] | None = None
 ) -> LinkContext:
     """Returns what links need to know about the stack. `upstreams` may be left out if no URI is needed."""
     links: Sequence[LinkBase] = settings.links
@@ -38,9 +34,7 @@ def build_link_context(
         max_backlog_bytes=default_backlog_bytes(settings.regions, links, settings.topology),
         max_stream_bytes=default_stream_bytes(settings.regions, links, settings.topology),
         generations=settings.tls.link_generations,
-        fence=build_fence(
-            settings.dr, links, settings.regions, has_former_queues=has_former_queues
-        ),
+        fence=build_fence(settings.dr, links, settings.regions),
         exclusions=list_exclusions(settings.dr, settings.topology),
         ordered=group_queue_patterns(settings.dr.ordered),
         synchronous=settings.dr.synchronous,

@@ -41,11 +41,7 @@ def _compute_user_limits(links: Sequence[LinkBase], stack: LinkContext) -> dict[
         link.count_connections(link.find_vhost(stack.topology.vhosts)) for link in links
     )
     if stack.fence is not None:
-        needed_connections += sum(
-            len(stack.fence.list_heartbeat_vhosts(link))
-            for link in stack.fence.heartbeat_links.values()
-            if link in links
-        )
+        needed_connections += sum(link in links for link in stack.fence.heartbeat_links.values())
         needed_connections += sum(route.link in links for route in stack.fence.observer_routes)
     connections = limits.connections_per_exchange * max(needed_connections, 1)
     return {

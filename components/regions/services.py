@@ -28,7 +28,6 @@ from warren.components.rabbitmq.mesh import IstioMesh, IstioMeshArgs
 from warren.components.regions.peer import Peer
 from warren.components.regions.shared_parts import SharedParts
 from warren.components.roles.fence import build_declared_fence
-from warren.components.roles.former_queues import warn_of_former_queues
 from warren.components.roles.revision import build_region_revision
 from warren.components.settings.models.topology.topology import (
     topology_in_region,
@@ -153,8 +152,6 @@ def _render_definitions(
     )
     awaits_owners = must_await_owners(name, context, stack.settings.dr)
     fence = build_declared_fence(name, settings, awaits_owners=awaits_owners)
-    if name == stack.settings.dr.primary:
-        warn_of_former_queues(context, stack.settings.dr)
 
     def render(values: list[Any]) -> str:
         addresses, passwords, hashes, external = values
@@ -162,9 +159,7 @@ def _render_definitions(
             source: Upstream(tuple(hosts), port, peer.endpoint.server_name)
             for (source, peer), (hosts, port) in zip(sources.items(), addresses, strict=True)
         }
-        link_context = build_link_context(
-            context, settings, upstreams, has_former_queues=stack.has_former_role_queues
-        )
+        link_context = build_link_context(context, settings, upstreams)
         passwords = dict(zip(users, passwords, strict=True))
         hashes = dict(zip(hashed, hashes, strict=True))
         links = build_link_definitions(name, settings.links, link_context)

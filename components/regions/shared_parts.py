@@ -10,7 +10,6 @@ from typing import Any
 import pulumi
 
 from warren.components.backup import BackupArgs, ManagedBucket
-from warren.components.backup.copies_hooks import import_copies_backup
 from warren.components.hold.stack_outputs import hold_client, hold_public_outputs, read_held_client
 from warren.components.link_definitions import (
     LinkCertificates,
@@ -26,16 +25,13 @@ from warren.components.roles.agent import (
     build_agent_configuration,
     certificate_files,
 )
-from warren.components.roles.agent.configuration import import_copies_agent
 from warren.components.roles.fence import build_fence_configuration, list_observed_queues
-from warren.components.roles.former_queues import needs_former_queues
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.topology.topology import (
     topology_in_region,
 )
-from warren.components.settings.rules.protection import list_expiring_queues
 from warren.components.shared.client_settings import PUBLIC_CA, ClientOutputs, Endpoint
 from warren.components.shared.context import Context
 from warren.components.shared.link_monitoring import WatchedLink
@@ -93,10 +89,6 @@ class SharedParts:
         return list_watched_links(self.context, self.settings)
 
     @functools.cached_property
-    def has_former_role_queues(self) -> bool:
-        return needs_former_queues(self.context, self.settings.dr)
-
-    @functools.cached_property
     def held_client(self) -> ClientOutputs[str] | None:
         """The deployed settings for clients, in a failover."""
         return read_held_client(self.context, self.settings.dr)
@@ -110,7 +102,6 @@ class SharedParts:
         settings = self.settings
         links = self.watched_links
         topology = settings.narrow_to_region(region).topology
-        copies = import_copies_agent()
         return build_agent_configuration(
             region,
             topology_in_region(topology, region),
@@ -120,12 +111,8 @@ class SharedParts:
                 has_own_certificate=settings.regions[region].broker.certificate is not None,
                 external=self.external_certificates,
             ),
-            build_fence_configuration(
-                region, settings, self.users.roles, has_former_queues=self.has_former_role_queues
-            ),
+            build_fence_configuration(region, settings, self.users.roles),
             backup=settings.backup is not None,
-            left_out=copies.list_left_out(region, topology, settings.dr, links),
-            expiring=list_expiring_queues(region, topology),
             exclusions=list_exclusions(settings.dr, settings.topology),
             observed=list_observed_queues(region, settings),
         )
@@ -143,18 +130,14 @@ class SharedParts:
             for link in settings.links
             if isinstance(link, ReplicationLink) and link.backed_up is not None
         }
-        copies = import_copies_backup()
-        pairs = replicas | copies.list_region_pairs(backup, self.watched_links)
-        agent = self.build_agent_configuration(region)
         return BackupArgs(
             context=self.context,
             region=region,
             settings=backup,
             broker=settings.regions[region].broker,
             password=self.backup_password,
-            copies=copies.select_copies(region, backup, agent),
             sources={
-                name: sorted(source for target, source in pairs if target == name)
+                name: sorted(source for target, source in replicas if target == name)
                 for name in settings.regions
             },
             places={name: spec.cloud_location() for name, spec in settings.regions.items()},

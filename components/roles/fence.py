@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from warren.components.link_definitions.roles import (
+    PROBE_QUEUE,
     incoming_role_queue,
     list_incoming_queues,
     list_outgoing_queues,
-    list_probe_queues,
     outgoing_role_queue,
 )
 from warren.components.roles.agent import (
@@ -46,27 +46,24 @@ def build_declared_fence(
 
 
 def build_fence_configuration(
-    region: str, settings: Settings, users: Mapping[str, User], *, has_former_queues: bool = False
+    region: str, settings: Settings, users: Mapping[str, User]
 ) -> FenceConfiguration | None:
     """Returns how a region's agents fence it; None for a region without a fence.
 
     Args:
         users: all users with a password, the built-in ones among them.
-        has_former_queues: the result of `needs_former_queues`.
     """
     dr = settings.dr
-    fence = build_fence(dr, settings.links, settings.regions, has_former_queues=has_former_queues)
+    fence = build_fence(dr, settings.links, settings.regions)
     if fence is None or region not in fence.members:
         return None
     exempt = users.keys() - fenced_users(users).keys()
-    probes = list_probe_queues(region, fence)
     return FenceConfiguration(
         dr.candidates,
         dr.without_quorum,
         outgoing_queues=list_outgoing_queues(region, fence),
         incoming_queues=list_incoming_queues(region, fence),
-        probe=probes[0],
-        next_probe=probes[1] if len(probes) > 1 else None,
+        probe=(VHOST, PROBE_QUEUE),
         exchanges=list_application_only_exchanges(
             topology_in_region(settings.topology, region),
             [link for link in settings.links if link.to == region],

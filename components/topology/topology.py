@@ -28,7 +28,6 @@ from warren.components.shared.document_compression import pack_document
 from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.kubernetes import (
     pack_erlang_program,
-    read_copies_modules,
 )
 from warren.components.state.deployed import get_known_state, read_document_text
 from warren.components.state.placeholders import is_postponed
@@ -53,8 +52,7 @@ def read_topology_program() -> Mapping[str, str]:
     """Returns the Job's program by file name: an escript, and the Erlang modules that it compiles when it
     starts.
     """
-    # Also without copies: the brokers may still have the streams of earlier ones.
-    return pack_erlang_program("warren_topology", read_copies_modules("warren_topology"))
+    return pack_erlang_program("warren_topology")
 
 
 @dataclass(frozen=True)
@@ -205,17 +203,6 @@ class Topology(pulumi.ComponentResource):
             spec=hold_job_pod(name, spec),
             opts=opts,
         )
-
-
-def has_applied_document(region: str) -> bool:
-    """Returns whether this release's Job has applied the document that the state has for a region."""
-    state = get_known_state()
-    job = _locate_job(region)
-    document = _read_deployed_document(region)
-    if job not in state.objects:
-        return read_receipt(state, TOPOLOGY, region) == compute_digest(document)
-    job_name = read_property(state.find_outputs(job), "metadata", "name") or ""
-    return state.has_succeeded(job) and _compute_digest(document) in job_name
 
 
 def _locate_job(region: str) -> ResourceKey:

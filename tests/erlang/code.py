@@ -10,7 +10,6 @@ from tests.erlang.toolchain import PLT, Erlang, Finished
 from warren.components.backup.backup import SHARED_MODULES
 from warren.components.rabbitmq.broker import maintenance
 from warren.components.shared.kubernetes import ERLANG, pack_erlang_program
-from warren.components.shared.kubernetes.erlang_program import list_copies_files
 
 APPS = ERLANG / "apps"
 
@@ -37,8 +36,8 @@ class Application:
     shared: Sequence[Path] = field(default_factory=tuple)
 
     def list_files(self, folder: str) -> list[Path]:
-        """Returns the modules in `src` or `test`, with those that standby copies add."""
-        return [*self.folder.glob(f"{folder}/*.erl"), *list_copies_files(self.folder.name, folder)]
+        """Returns the modules in `src` or `test`."""
+        return list(self.folder.glob(f"{folder}/*.erl"))
 
     def files(self, **changed: str) -> dict[str, str]:
         """Its files; a keyword replaces the text of `src/<keyword>.erl`, or adds such a module."""

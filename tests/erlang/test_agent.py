@@ -9,7 +9,6 @@ import pytest
 
 from tests.erlang.code import AGENT, DIALYZER, REPLICATION, WATCHDOG, run_script
 from tests.erlang.toolchain import Erlang, Finished
-from warren.components.shared.kubernetes import pack_erlang_program
 
 
 def check_metrics_page(erlang: Erlang, change: str = "") -> Finished:
@@ -63,25 +62,10 @@ def test_the_escript_compiles_the_mounted_modules(erlang: Erlang) -> None:
     assert "FAILED: the code does not compile" in done.output
 
 
-def test_an_agent_whose_copies_are_turned_off_loses_their_workers(erlang: Erlang) -> None:
-    step = (
-        "escript $program/compile.escript out; "
-        "erl -noshell -pa out -eval 'io:write(length(warren_agent_copies:load_workers())), halt().'"
-    )
-    programs = {"with": AGENT.pack(), "without": pack_erlang_program("warren_agent")}
-    files = {
-        f"{folder}/{name}": text for folder, one in programs.items() for name, text in one.items()
-    }
-    done = run_script(erlang, files, f"for program in with without; do {step}; done")
-    assert (done.code, done.output) == (0, "30")
-
-
 CALLS = re.compile(
-    r"\b(call|call_within|cast|call_on|call_each|call_each_on|multicall|collect_answers|external_fun"
-    r"|nest_call)\("
+    r"\b(call|call_within|cast|call_on|call_each|call_each_on|multicall|collect_answers|external_fun)\("
 )
 OF_RABBITMQ = re.compile(r"(rabbit|ra|khepri|osiris|amqp)[a-z_]*|amqqueue|mc")
-QUERIES = re.compile(r"local_query, \[\w+, \{(\w+), (\w+), \[\]\}")
 
 
 def split_arguments(text: str) -> list[str]:
@@ -101,8 +85,6 @@ def split_arguments(text: str) -> list[str]:
 def rabbitmq_calls(text: str) -> Iterator[tuple[str, str, int]]:
     """RabbitMQ's functions that a module has called in a broker, with their arities."""
     text = re.sub(r"%.*", "", text)
-    for module, function in QUERIES.findall(text):
-        yield module, function, 1
     for call in CALLS.finditer(text):
         given = split_arguments(text[call.end() :])
         for position, item in enumerate(given):

@@ -26,7 +26,6 @@ from tests.erlang.toolchain import Erlang
 DEFECTS = {
     "backup": [
         ("warren_backup_retention", "lists:min([Since", "lists:max([Since"),
-        ("warren_copies_backup_stream", "message_digest(Last) =:= Digest", "is_binary(Digest)"),
     ],
     "dns": [
         ("warren_dns_choice", "{-Epoch,", "{Epoch,"),
@@ -65,13 +64,11 @@ DEFECTS = {
         ("warren_agent_watermark", "Last =< Applied]", "Last =< Applied + 3]"),
         ("warren_agent_lag", "Now - Time - ?INTERVAL", "Now - Time - 30 * ?INTERVAL"),
         ("warren_agent_clock_skew", "lists:max(All)", "lists:min(All)"),
-        ("warren_copies_completeness", "Watermark < First]", "Watermark > First]"),
         ("warren_agent_watermark_poller", "#{state := leader} = Log}", "Log}"),
         ("warren_agent_watermark_poller", "Oldest - There + Here", "Oldest + There - Here"),
         ("warren_agent_certificates", "lists:min([parse_expiry", "lists:max([parse_expiry"),
-        ("warren_copies_sizes", "=> Bound + if", "=> if"),
         ("warren_agent_link_bindings", "andalso is_bound(", "orelse is_bound("),
-        ("warren_agent_heartbeat_consumer", "when Time >= Before ->", "when Time < Before ->"),
+        ("warren_agent_heartbeat_consumer", "when Time < Before ->", "when Time > Before ->"),
         ("warren_agent_lease", "Length - max(?MIN_MARGIN, Length div 10)", "Length"),
         (
             "warren_agent_lease",
@@ -84,20 +81,6 @@ DEFECTS = {
         ("warren_agent_role", "Epoch > StoredEpoch", "Epoch >= StoredEpoch"),
         ("warren_agent_role_sync", "=:= Boot", "=< Boot"),
         ("warren_agent_broker_store", "memory(Life, {Life, Memory})", "memory(_, {_, Memory})"),
-        ("warren_agent_heartbeat_consumer", "Times =< length(?LOOKBACKS), Now", "Times < 1, Now"),
-        ("warren_copies_replay_position", "Time =< Wanted of", "Time > Wanted of"),
-        (
-            "warren_copies_replay_window",
-            "Deliveries)), true} || {Tag",
-            "Deliveries)), false} || {Tag",
-        ),
-        ("warren_copies_replay_window", "#{Low := {Offset, true}} ->", "#{Low := {Offset, _}} ->"),
-        ("warren_copies_replay_order", "lists:min(Watermarks)", "lists:max(Watermarks)"),
-        ("warren_copies_replay_order", "End + 1;\nfloor", "0;\nfloor"),
-        ("warren_copies_replay_job", "Offset < Next -> Passed;", "Offset =< Next -> Passed;"),
-        ("warren_copies_replay_job", "Key, true}, Message)", "Key, false}, Message)"),
-        ("warren_copies_replay_stream", "[none, StreamId]", "[none, Expected]"),
-        ("warren_copies_replay", "{offset, Next}, known", "{offset, Next + 1}, known"),
     ],
 }
 """By program: a module, a piece of its code, and a defect in its place that its tests must find."""
@@ -177,9 +160,6 @@ def test_every_module_has_tests(program: Application) -> None:
         "warren_agent_enforcement",
         "warren_agent_role_lost",
         "warren_agent_role_observer",
-        "warren_agent_takeover",
-        "warren_copies",
-        *(f"warren_copies_{name}" for name in ("backup", "promotion", "scans")),
         *(f"warren_maintenance_{name}" for name in ("members", "region", "template", "volumes")),
         "warren_replication_chunks",
         "warren_replication_clock",

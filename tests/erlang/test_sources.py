@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 from tests.erlang.code import APPS, run_script
@@ -16,16 +15,6 @@ def test_a_module_has_the_prefix_of_its_application() -> None:
     others = {file.stem for file in SOURCES if not file.stem.startswith(file.parents[1].name)}
     # Running pods have these names: in the agent's command, and in the broker's advanced.config.
     assert others == {"warden", "warren_client_ca"}
-
-
-def test_one_module_of_each_program_calls_the_copies() -> None:
-    callers = {
-        file.stem
-        for file in SOURCES
-        if file.parents[1].name != "warren_copies"
-        and "warren_copies" in re.sub(r"%%.*", "", file.read_text())
-    }
-    assert callers == {"warren_agent_copies", "warren_backup", "warren_topology_pruning"}
 
 
 def test_no_comprehension_stands_for_a_condition(erlang: Erlang) -> None:

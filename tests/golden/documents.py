@@ -1,8 +1,8 @@
 """Documents that Python and the programs in Erlang exchange. The files in `erlang/` define their keys.
 
 `python -m tests.golden` writes those that Python produces, from the stack `dev`, and EUnit reads them
-(`warren_agent_fake:document/1`). The agent produces `state.json`, `promotions.json` and
-`replay-progress.json`: EUnit compares them with what it writes, and Python's tests read them.
+(`warren_agent_fake:document/1`). The agent produces `state.json` and `promotions.json`: EUnit compares them
+with what it writes, and Python's tests read them. The files `*-with-copies.json` are as 14edfc7e wrote them.
 """
 
 import json
@@ -24,6 +24,7 @@ FOLDER = Path(__file__).parent / "erlang"
 def record_stack_with_links(*links: dict[str, Any]) -> Recording:
     """The stack `dev` with some users, and further links."""
     values = stack_with_shape()
+    values["dr"] |= {"replicate": "queues", "exclude": [{"vhost": "shop"}]}
     values["topology"]["users"] = {
         "till": {"role": "producer"},
         "packer": {"role": "consumer"},
@@ -55,12 +56,11 @@ def _federation(source: str, target: str, exchange: str) -> dict[str, Any]:
 
 def documents() -> dict[str, Any]:
     """Those that Python produces, by file name without its extension."""
-    dev = record_stack_with_links()
     linked = record_stack_with_links(
         _federation("east", "west", "news"), _federation("west", "east", "audit")
     )
     maps = {
-        region: dev.find_one("kubernetes:core/v1:ConfigMap", f"{region}-warden-orders").inputs[
+        region: linked.find_one("kubernetes:core/v1:ConfigMap", f"{region}-warden-orders").inputs[
             "data"
         ]
         for region in ("east", "west")

@@ -25,10 +25,16 @@ def test_python_parses_every_field_of_the_agents_documents():
     assert told is not None
     assert (told.epoch, told.primary, told.boot, told.connections) == (2, "east", "b", 3)
     assert (told.heard, told.serving) == ({"east": True}, {"east": True})
-    assert read_link_lag("east.west:shop:copy", "east", "west", {"west": state}) == Lag(4.0)
+    assert read_link_lag("east.west:shop", "east", "west", {"west": state}) == Lag(4.0)
     own, received = read_own_inventory(state, "east"), read_received_inventory(state, "east")
-    assert own == Inventory(94_000, 1.0, [UnprotectedQueue("shop/tasks", "undeclared", 3)])
-    assert received == Inventory(93_000, 1.0, [UnprotectedQueue("shop/tasks", "undeclared", 100)])
+    assert own == Inventory(94_000, 1.0, [UnprotectedQueue("shop/tasks", "classic", 3)])
+    assert received == Inventory(93_000, 1.0, [UnprotectedQueue("shop/tasks", "classic", 100)])
     (promotion,) = read_records("west", read("promotions"))
     assert (promotion.kind, promotion.lost, promotion.to) == ("failover", "east", "west")
+    assert (promotion.steps[-1].name, promotion.given) == ("restored", {"east": {}})
+
+
+def test_python_reads_a_stored_replay_of_standby_copies():
+    (promotion,) = read_records("west", read("promotions-with-copies"))
+    assert promotion.replayed == 200
     assert (promotion.clock, promotion.given) == (100_000, {"east": {"shop/orders.work": 80_000}})

@@ -14,7 +14,6 @@ from pulumi_kubernetes import core, meta
 from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker.names import BROKER, BrokerNames
 from warren.components.rabbitmq.broker.source_plugin import create_plugin_config_map
-from warren.components.roles.agent.configuration_version import choose_version
 from warren.components.roles.agent.container import build_agent_sidecar
 from warren.components.roles.agent.image_check import (
     announce_new_image,
@@ -29,12 +28,9 @@ from warren.components.shared.kubernetes import (
     SourcePlugin,
     Workload,
     pack_erlang_program,
-    read_copies_modules,
 )
-from warren.components.state.resources import CONFIG_MAP, ResourceKey
 
 AGENT = Workload("rabbitmq", "warden")
-_TYPE = "warren:warden:Warden"
 
 
 @dataclass(frozen=True)
@@ -67,12 +63,9 @@ class Agent(pulumi.ComponentResource):
     def __init__(
         self, name: str, args: AgentArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__(_TYPE, name, None, opts)
+        super().__init__("warren:warden:Warden", name, None, opts)
         code, configuration_name = f"{args.names.name}-warden", f"{args.names.name}-warden-orders"
-        copies = read_copies_modules("warren_agent") if args.configuration.get("copies") else {}
-        key = ResourceKey((_TYPE, CONFIG_MAP), f"{name}-warden-orders")
-        version = choose_version(key, args.configuration)
-        document = json.dumps({**args.configuration, "v": version}, sort_keys=True)
+        document = json.dumps(args.configuration, sort_keys=True)
         child = pulumi.ResourceOptions(parent=self)
 
         def build_metadata(object_name: str) -> meta.v1.ObjectMetaArgs:
@@ -85,11 +78,11 @@ class Agent(pulumi.ComponentResource):
         program = core.v1.ConfigMap(
             f"{name}-warden",
             metadata=build_metadata(code),
-            data=pack_erlang_program("warren_agent", copies),
+            data=pack_erlang_program("warren_agent"),
             opts=child,
         )
         self.configuration = core.v1.ConfigMap(
-            key.name,
+            f"{name}-warden-orders",
             metadata=build_metadata(configuration_name),
             data={
                 "orders.json": pack_document(document),

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
-from typing import Any, Protocol
+from typing import Any
 
 from warren.components.rabbitmq.broker.names import (
     DIST_DIRECTORY,
@@ -19,11 +19,9 @@ from warren.components.rabbitmq.broker.names import (
     external_client_file,
 )
 from warren.components.settings.models.automatic import AutomaticFailover
-from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.values import duration_ms
 from warren.components.shared.link_monitoring import REPLICATION, WatchedLink
-from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
 
 VERSION = 1
 
@@ -43,7 +41,6 @@ class FenceConfiguration:
             closed are counted.
         exempt: users that the brokers' watchdog lets in while the region is closed; None without one.
         automatic: `dr.automatic`; None if it is off.
-        next_probe: the queue that replaces `probe`, which may go before agents get their next configuration.
     """
 
     members: Sequence[str]
@@ -55,7 +52,6 @@ class FenceConfiguration:
     exchanges: Sequence[tuple[str, str]] = ()
     exempt: Sequence[str] | None = None
     automatic: AutomaticFailover | None = None
-    next_probe: tuple[str, str] | None = None
 
     def to_data(self) -> dict[str, Any]:
         """Returns it in the format that the agent reads."""
@@ -65,7 +61,6 @@ class FenceConfiguration:
             "out": [_queue_reference(*item) for item in sorted(self.outgoing_queues)],
             "in": [_queue_reference(*item) for item in sorted(self.incoming_queues)],
             "probe": _queue_reference(*self.probe),
-            **({"next_probe": _queue_reference(*self.next_probe)} if self.next_probe else {}),
             "port": self.port,
             "exchanges": [{"vhost": vhost, "exchange": name} for vhost, name in self.exchanges],
             **({} if self.exempt is None else {"exempt": sorted(self.exempt)}),
@@ -82,26 +77,6 @@ class FenceConfiguration:
         }
 
 
-class CopiesAgentHooks(Protocol):
-    """The module `agent` of the standby copies."""
-
-    def serialize_links(
-        self, region: str, topology: Topology, links: Sequence[WatchedLink]
-    ) -> list[dict[str, Any]]:
-        """Returns what a region's agents need to deliver the messages of the copies."""
-        ...
-
-    def list_left_out(
-        self, region: str, topology: Topology, dr: Dr, links: Sequence[WatchedLink]
-    ) -> list[dict[str, Any]]:
-        """Returns the vhosts and queues of a region that the stack keeps from a standby on purpose."""
-        ...
-
-
-def import_copies_agent() -> CopiesAgentHooks:
-    return import_copies_hooks(COPIES_COMPONENTS, "agent")
-
-
 def build_agent_configuration(
     region: str,
     topology: Topology,
@@ -110,8 +85,6 @@ def build_agent_configuration(
     fence: FenceConfiguration | None = None,
     *,
     backup: bool = False,
-    left_out: Sequence[Mapping[str, Any]] = (),
-    expiring: Sequence[tuple[str, str]] = (),
     exclusions: Mapping[str, Sequence[str] | None] | None = None,
     observed: Mapping[str, Sequence[tuple[str, str]]] | None = None,
 ) -> dict[str, Any]:
@@ -121,9 +94,7 @@ def build_agent_configuration(
         links: the links of the whole stack; those of other regions are ignored.
         certificates: certificate files in a broker's pod, by purpose; the agent reports when they expire.
         fence: the configuration of fencing; None without it.
-        backup: whether the stack has backups, for which heartbeats also tell the queues' lengths.
-        left_out: the vhosts and queues that the stack keeps from a standby on purpose.
-        expiring: vhost and name of the queues that a standby deletes, since they have no consumers there.
+        backup: whether the stack has backups, whose age the agent reports.
         exclusions: what the replication of queues leaves out (`warren.components.settings.models.dr`).
         observed: under `out` and `in`, vhost and name of the queues for roles between this region and its
             observers, or the regions that it observes.
@@ -141,14 +112,11 @@ def build_agent_configuration(
         direction: [_queue_reference(*item) for item in queues]
         for direction, queues in (observed or {}).items()
     }
-    copies = import_copies_agent()
     return {
         **({"observed": role_queues} if any(role_queues.values()) else {}),
         **({"replication": {"sources": sources, "excluded": exclusions or {}}} if sources else {}),
         **({} if fence is None else {"fence": fence.to_data()}),
         **({"backup": True} if backup else {}),
-        **({"left_out": list(left_out)} if left_out else {}),
-        **({"expiring": [_queue_reference(*item) for item in expiring]} if expiring else {}),
         "v": VERSION,
         "region": region,
         "queues": [_queue_reference(*item) for item in sorted(_list_quorum_queues(topology))],
@@ -171,13 +139,14 @@ def build_agent_configuration(
             }
             for link in region_links
         ],
+        # An agent of warren 0.11.0 may read this before it gets new code, and requires `copies` and `stream`.
+        "copies": [],
         "beats": [
-            {"link": link.name, **asdict(beat)}
+            {"link": link.name, **asdict(beat), "stream": False}
             for link in region_links
             for beat in link.watch.beats
             if region in (beat.source, beat.target)
         ],
-        "copies": copies.serialize_links(region, topology, region_links),
         "certificates": [
             {"name": name, "file": file} for name, file in sorted((certificates or {}).items())
         ],

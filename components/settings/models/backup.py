@@ -18,7 +18,6 @@ from warren.components.settings.models.clouds.gcp.region import GcpRegionName
 from warren.components.settings.models.clouds.object_storage import ObjectStorage, require_format
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.rabbitmq.images import Image
-from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import Label, ObjectRefInput, Regex, Seconds
 
@@ -105,7 +104,7 @@ class Backup(Model):
     schedule: Schedule | None = Field(
         default="0 * * * *",
         description="When backups are taken, as in a crontab, in UTC; null for `warren backup` alone. Take "
-        "them before a standby's history, or its standby copies, run out of room.",
+        "them before a standby's history runs out of room.",
     )
     keep: Seconds = Field(
         default="14d",
@@ -115,17 +114,12 @@ class Backup(Model):
     queues: Regex | None = Field(
         default=".*",
         description="Replicated queues whose messages are backed up; null for none, which a stack or a "
-        "cluster without a standby has to write. None by default if `exchanges` leaves anything out.",
+        "cluster without a standby has to write.",
     )
     definitions_only: list[Label] = Field(
         default_factory=list,
         description="A stack's further regions, which have applications and can't become primary. "
         "Their messages can't be backed up, so a backup of messages is refused until it names them here.",
-    )
-    exchanges: Regex | None = Field(
-        default=".*",
-        description="Exchanges whose messages are backed up, among those with a standby copy; null for "
-        "definitions alone.",
     )
     image: Image = Field(
         default="restic/restic:0.18.1",
@@ -134,15 +128,6 @@ class Backup(Model):
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"] = Field(
         default="IfNotPresent", description="Pull policy of that image."
     )
-
-    @property
-    def queue_pattern(self) -> str | None:
-        """The replicated queues whose messages are backed up."""
-        return self.queues if "queues" in self.model_fields_set or self.exchanges == ".*" else None
-
-    def includes_exchange(self, exchange: str) -> bool:
-        """Returns whether the messages in an exchange's standby copy are backed up."""
-        return self.exchanges is not None and matches_pattern(self.exchanges, exchange)
 
     def storage_for_region(self, region: str) -> BackupStorage:
         return self.regions.get(region, self.to)

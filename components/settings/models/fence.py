@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from warren.components.settings.models.broker.broker import Broker, enabled_protocols
 from warren.components.settings.models.dr import Dr, list_application_exchanges
 from warren.components.settings.models.links.base import LinkBase
-from warren.components.settings.models.links.replication import VHOST
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User
@@ -45,13 +44,11 @@ class Fence:
         members: the regions that can become primary, and a witness.
         heartbeat_links: by source and target, the link whose user and certificate the heartbeats use.
         observer_routes: the routes to and from all observers.
-        has_former_queues: whether heartbeats also use those links' vhosts, as releases up to 0.8.0 did.
     """
 
     members: tuple[str, ...]
     heartbeat_links: Mapping[tuple[str, str], LinkBase]
     observer_routes: Sequence[ObserverRoute] = ()
-    has_former_queues: bool = False
 
     def inbound_links(self, region: str) -> dict[str, LinkBase]:
         """Returns the links by which `region` receives heartbeats, by their source."""
@@ -61,32 +58,16 @@ class Fence:
         """Returns the links by which other regions receive heartbeats from `region`, by their target."""
         return {to: link for (source, to), link in self.heartbeat_links.items() if source == region}
 
-    def list_heartbeat_vhosts(self, link: LinkBase) -> list[str]:
-        """Returns the vhosts of the heartbeats that use a link's user. The last one is warren's own."""
-        return self._add_own_vhost(link.vhost)
-
-    def list_probe_vhosts(self, region: str) -> list[str]:
-        """Returns likewise the vhosts of the queue that tests whether the region's brokers confirm."""
-        ends = (*self.inbound_links(region).values(), *self.outbound_links(region).values())
-        return self._add_own_vhost(min(link.vhost for link in ends))
-
-    def _add_own_vhost(self, former: str) -> list[str]:
-        return [former, VHOST] if self.has_former_queues and former != VHOST else [VHOST]
-
 
 def build_fence(
-    dr: Dr,
-    links: Sequence[LinkBase],
-    regions: Mapping[str, RegionBase] | None = None,
-    *,
-    has_former_queues: bool = False,
+    dr: Dr, links: Sequence[LinkBase], regions: Mapping[str, RegionBase] | None = None
 ) -> Fence | None:
     """Returns the stack's fence; None if fencing is off. It has no observers without `regions`."""
     if not dr.fence:
         return None
     members = fenced_regions(dr)
     routes = _list_observer_routes(dr, links, regions or {})
-    return Fence(members, choose_heartbeat_links(members, links), routes, has_former_queues)
+    return Fence(members, choose_heartbeat_links(members, links), routes)
 
 
 def _list_observer_routes(

@@ -12,9 +12,7 @@ from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.values import is_known
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
-from warren.components.settings.models.topology.exchanges import BUILT_IN_EXCHANGES
 from warren.components.settings.rabbitmq.patterns import validate_match_time
-from warren.components.settings.rules.copies_hooks import import_copies_settings
 from warren.components.settings.validation.model import Finding, Loc
 from warren.components.shared.argument_names import is_stack_shaped, name_key
 
@@ -23,10 +21,6 @@ def validate_backup(settings: Settings) -> Iterator[Finding]:
     """Reports storage for a region that does not exist, and a pattern that takes too long."""
     if (backup := settings.backup) is None:
         return
-    exchanges = (name for vhost in settings.topology.vhosts.values() for name in vhost.exchanges)
-    yield from validate_match_time(
-        ("backup", "exchanges"), backup.exchanges or "", (*exchanges, *BUILT_IN_EXCHANGES)
-    )
     queues = (name for vhost in settings.topology.vhosts.values() for name in vhost.queues)
     yield from validate_match_time(
         ("backup", "queues"), backup.queues or "", ("orders.work", *queues)
@@ -39,16 +33,13 @@ def validate_backup(settings: Settings) -> Iterator[Finding]:
 
 def find_unsaved_messages(settings: Settings) -> Iterator[Finding]:
     """Reports a backup that selects messages, and would have none of the stack or of one region."""
-    if (backup := settings.backup) is None:
+    if (backup := settings.backup) is None or not backup.queues:
         return
-    kinds = {link.kind for link in settings.links}
-    if "replication" in kinds and backup.queue_pattern:
+    if any(link.kind == "replication" for link in settings.links):
         yield from _find_regions_without_standby(settings, backup)
-    elif "copy" in kinds and import_copies_settings().has_backed_up_messages(settings, backup):
-        return
-    elif backup.queue_pattern:
+    else:
         standby, null = (
-            ("write dr.standby with dr.replicate: queues", "null")
+            ("write dr.standby", "null")
             if is_stack_shaped()
             else ("pass a Failover as `failover`", "None")
         )
@@ -56,12 +47,6 @@ def find_unsaved_messages(settings: Settings) -> Iterator[Finding]:
             ("backup", "queues"),
             f"selects messages, but only a standby with a replica can back those up; {standby}, or write "
             f"queues: {null} in backup to back up the definitions alone",
-        )
-    elif backup.exchanges is not None and "exchanges" in backup.model_fields_set:
-        yield (
-            ("backup", "exchanges"),
-            "matches no exchange that a standby keeps, so backups would have no messages; write "
-            f"{name_key('backup.queues')} in its place, or exchanges: null to back up the definitions alone",
         )
 
 

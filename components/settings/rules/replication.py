@@ -51,7 +51,7 @@ def add_default_replication(values: Mapping[str, Any]) -> dict[str, Any] | None:
 
 def make_replication_links(dr: Dr, backup: Backup | None) -> list[ReplicationLink]:
     """Returns a link each way between all regions that can become primary."""
-    backed_up = None if backup is None else backup.queue_pattern
+    backed_up = None if backup is None else backup.queues
     pairs = permutations(dr.candidates, 2) if dr.replicates_queues and dr.shape != "none" else ()
     return [ReplicationLink.from_regions(source, target, backed_up) for source, target in pairs]
 

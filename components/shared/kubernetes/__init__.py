@@ -7,7 +7,6 @@ from warren.components.shared.kubernetes.erlang_program import (
     ERLANG,
     LOW_CPU_FLAGS,
     pack_erlang_program,
-    read_copies_modules,
     read_erlang_modules,
     render_restart_loop,
 )
@@ -41,7 +40,6 @@ __all__ = [
     "pack_erlang_program",
     "pod_security",
     "project_config_map",
-    "read_copies_modules",
     "read_erlang_modules",
     "render_restart_loop",
 ]

@@ -49,22 +49,6 @@ def pack_erlang_program(
     }
 
 
-def read_copies_modules(application: str) -> Mapping[str, str]:
-    """Returns the modules that `warren_copies` adds to an application, by file name."""
-    return {file.name: file.read_text("utf-8") for file in list_copies_files(application, "src")}
-
-
-def list_copies_files(application: str, folder: str) -> list[Path]:
-    """Returns an application's share of `warren_copies`: a job's modules have its name after the prefix."""
-
-    def find_owner(file: Path) -> str:
-        job = file.stem.removeprefix("warren_copies_").partition("_")[0]
-        return f"warren_{job}" if job in ("backup", "topology") else "warren_agent"
-
-    files = sorted((ERLANG / "apps/warren_copies" / folder).glob("*.erl"))
-    return [file for file in files if find_owner(file) == application]
-
-
 def render_restart_loop(code: str, compiled: str, command: str, *, on_exit: str = "") -> str:
     """Returns a shell script that compiles and runs a program, and restarts it whenever it exits.
 

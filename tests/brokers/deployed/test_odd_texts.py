@@ -44,11 +44,10 @@ spawn(rabbit_amqqueue, declare, [rabbit_misc:r(<<"/">>, queue, Name), true, fals
 # The files stay in /mnt/backup, where restic would take them from.
 _BACK_UP = """
 ok = filelib:ensure_path("/mnt/backup"),
-[ok = file:write_file("/mnt/" ++ Name, "{}") || Name <- ["declared.json", "copies.json"]],
+ok = file:write_file("/mnt/declared.json", "{}"),
 warren_backup:run(
   #{config => Config, given => "/mnt", work => "/mnt/backup", restic => fun(_, _) -> {0, <<"[]">>} end,
-    http => warren_topology_http:connect(binary_to_list(Url), "admin", <<"admin">>, "/mnt/tls/ca.crt"),
-    reading => fun(Use) -> Use(fun(_, _, Room) -> {[], Room} end) end})
+    http => warren_topology_http:connect(binary_to_list(Url), "admin", <<"admin">>, "/mnt/tls/ca.crt")})
 """
 
 

@@ -162,7 +162,7 @@ def test_rejected_messages_of_a_kept_queue_reach_its_dead_letter_queue(
 
 
 def declare_vhosts(*names: str, users: tuple[str, ...] = ()) -> Callable[[Config], None]:
-    """Vhosts with a standby copy in west, and further consumers."""
+    """Further vhosts and consumers."""
 
     def change(config: Config) -> None:
         topology = config["warren:topology"]
@@ -177,8 +177,6 @@ def declare_vhosts(*names: str, users: tuple[str, ...] = ()) -> Callable[[Config
                 "queues": {"bills.work": {}},
                 "bindings": [{"exchange": "bills", "queue": "bills.work"}],
             }
-            link = {"kind": "copy", "from": "east", "to": "west", "vhost": name}
-            config["warren:links"].append(link | {"exchanges": "^bills$"})
         accept_loss(config, *sorted({OLD, UNUSED} - {*names}))
 
     return change
@@ -194,7 +192,6 @@ def test_a_renamed_vhost_keeps_its_messages_for_its_consumers(estate: Estate, st
     assert list_names(estate, "east", "vhosts") >= {OLD, NEW}
     assert UNUSED not in list_names(estate, "east", "vhosts")
     assert list_names(estate, "east", "queues", OLD) == {"bills.work"}
-    assert list_names(estate, "west", "queues", OLD) == {"warren.copy.east.bills"}
     allowed = list_names(estate, "east", "permissions", OLD)
     assert allowed == {"admin", "monitoring", "producer", "consumer"}
     limits = run_in_broker(estate, "east", "rabbitmqctl", "list_vhost_limits", "--vhost", OLD)
@@ -203,9 +200,6 @@ def test_a_renamed_vhost_keeps_its_messages_for_its_consumers(estate: Estate, st
     assert status["verdict"] == "degraded"
     (problem,) = status["regions"]["east"]["problems"]
     assert f"vhost {OLD} is no longer declared, and is kept for bills.work (50 message" in problem
-    assert f"west: vhost {OLD} is no longer declared, and is kept for its standby copy" in str(
-        status["notes"]
-    )
 
     assert take(estate, consumer, OLD, "bills.work", reject=False) == set(range(MESSAGES))
     poll_until(lambda: stack.status()["regions"]["east"]["removable"])

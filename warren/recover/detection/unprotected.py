@@ -17,7 +17,11 @@ from warren.recover.detection.agent_reports import States
 
 LEFT_OUT = "left_out"
 
-CAUSES = {"classic": "a classic queue", LEFT_OUT: "left out by the stack file"}
+CAUSES = {
+    "classic": "a classic queue",
+    "unreplicated": "the standby keeps no replica",
+    LEFT_OUT: "left out by the stack file",
+}
 
 PROTECTION_REMEDY = (
     "Drain and delete the classic queues: applications then declare them again as quorum queues, unless "

@@ -5,9 +5,9 @@ import json
 import pulumi
 import pytest
 
-from tests.support.dev_values import collect_errors, stack_with_shape
-from tests.support.erlang_programs import read_packed_modules
+from tests.support.dev_values import collect_errors
 from tests.support.recorder import record
+from tests.unit.components.settings.replicated import build_replicating_stack
 from warren.components.backup.storage import resolve_storage_access
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
@@ -21,7 +21,7 @@ VOLUME = {"volume": {"claim": "backups"}}
 
 
 def stack(**backup):
-    return stack_with_shape() | {"backup": {"to": VOLUME, **backup}}
+    return build_replicating_stack() | {"backup": {"to": VOLUME, **backup}}
 
 
 def built(config, **backup):
@@ -39,10 +39,7 @@ def recording():
 
 def test_each_region_backs_up_the_others_messages_under_its_own_identity(recording):
     files = recording.find_one("ConfigMap", "west-backup").inputs["data"]
-    assert [copy["stream"] for copy in json.loads(files["backup.json"])["copies"]] == [
-        "warren.copy.east.orders"
-    ]
-    assert "warren_copies_backup.erl" in read_packed_modules(files)
+    assert json.loads(files["backup.json"])["replicas"] == ["east"]
     assert json.loads(files["storage.json"])["east"]["sources"] == ["west"]
     east, west = (
         recording.find_one("CronJob", f"{name}-backup").inputs["spec"] for name in ("east", "west")
@@ -67,12 +64,12 @@ def test_comparison_warns_of_backups_that_can_no_longer_be_restored(recording):
         )
         return [item.text for item in list_consequences(change) if item.is_dangerous]
 
-    less = built({"warren:backup-password": "hunter2"}, keep="1d", exchanges=None)
+    less = built({"warren:backup-password": "hunter2"}, keep="1d", queues=None)
     assert list_dangers(
         "changed", "ConfigMap", less.find_one("ConfigMap", "west-backup").inputs
     ) == [
         "The next backup deletes those older than the new limit.",
-        "Messages of orders are no longer backed up from a standby copy.",
+        "The queues of east are no longer backed up.",
         "Restores no longer find the backups in the old storage.",
     ]
     assert "Scheduled backups stop" in list_dangers("removed", "CronJob", {})[0]

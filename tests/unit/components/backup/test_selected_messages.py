@@ -41,11 +41,3 @@ def test_region_beside_the_primary_and_its_standby_has_to_be_named():
     values["regions"]["asia"] = values["regions"]["west"] | {"context": "asia"}
     assert "write definitions_only: [asia] " in describe_refusal(values)
     assert describe_refusal(values, definitions_only=["asia"]) == ""
-
-
-@pytest.mark.parametrize(
-    ("exchanges", "is_refused"), [("^orders$", False), ("^no$", True), (None, False)]
-)
-def test_pattern_that_matches_no_copied_exchange_is_refused(exchanges, is_refused):
-    refusal = describe_refusal(stack_with_shape(), exchanges=exchanges)
-    assert ("backup.exchanges: matches no exchange" in refusal) is is_refused

@@ -19,7 +19,7 @@ OTHER_ACCOUNT = {
 
 def parse_pair(cloud, **managed):
     there = region(cloud, network={"cidr": "10.90.0.0/16"}, **OTHER_ACCOUNT[cloud])
-    backup = {"to": {"managed": PLACES | managed}, "exchanges": None}
+    backup = {"to": {"managed": PLACES | managed}, "queues": None}
     return parse(values({"here": region(cloud), "there": there}, backup=backup))
 
 

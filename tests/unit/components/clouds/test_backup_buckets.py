@@ -234,6 +234,6 @@ def test_storage_that_cannot_work_is_refused(cloud, storage, said):
     ],
 )
 def test_storage_whose_login_the_cluster_may_lack_gets_a_warning(cloud, storage, said):
-    settings = parse(values({"here": region(cloud)}, backup={"to": storage, "exchanges": None}))
+    settings = parse(values({"here": region(cloud)}, backup={"to": storage, "queues": None}))
     warnings = [text for text in list_warnings(settings) if text.startswith("backup.")]
     assert [text.startswith(f"backup.to.{said}") for text in warnings] == ([True] if said else [])

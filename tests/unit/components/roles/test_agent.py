@@ -6,7 +6,6 @@ import re
 import pytest
 
 from tests.support.cloud_regions import region, values
-from tests.support.erlang_programs import read_packed_modules
 from tests.support.recorder import record, secret_content
 from warren.components.program import build
 from warren.components.roles.agent import build_agent_configuration
@@ -16,7 +15,6 @@ from warren.components.settings.models.topology.topology import Topology
 from warren.components.shared.kubernetes import pack_erlang_program
 from warren.components.shared.link_monitoring import (
     BacklogQueue,
-    CopiedExchange,
     HeartbeatRoute,
     LinkMonitoring,
     RequiredBinding,
@@ -29,14 +27,11 @@ TOPOLOGY = Topology.model_validate({"vhosts": {"shop": SHOP, "blog": BLOG}})
 WATCHED = LinkMonitoring(
     "exchanges",
     backlog=(BacklogQueue("east", "shop", "tee"),),
-    beats=(HeartbeatRoute("east", "shop", "", "tee", "west", "stream", stream=True),),
-    copies=(
-        CopiedExchange("east", "west", "shop", "orders", "tee", "stream", "holes", 3600, ("work",)),
-    ),
+    beats=(HeartbeatRoute("east", "shop", "beat", "", "west", "beats"),),
     feeds=(RequiredBinding("east", "shop", "orders", "tee"),),
 )
 LINKS = [
-    WatchedLink("copy", "copy", "east", "west", WATCHED),
+    WatchedLink("forth", "federation", "east", "west", WATCHED),
     WatchedLink("other", "federation", "north", "south", LinkMonitoring("exchanges")),
 ]
 
@@ -45,12 +40,17 @@ LINKS = [
 def test_agent_config_has_no_backlog_of_other_regions(region, count):
     found = build_agent_configuration(region, TOPOLOGY, LINKS[:1])
     assert [(link["backlog"], link["feeds"]) for link in found["links"]] == [([], [])] * count
-    assert len(found["beats"]) == len(found["copies"]) == count
+    assert len(found["beats"]) == count
+
+
+def test_agent_config_has_the_keys_that_a_running_agent_of_0_11_requires():
+    found = build_agent_configuration("west", TOPOLOGY, LINKS)
+    assert (found["copies"], [beat["stream"] for beat in found["beats"]]) == ([], [False])
 
 
 def test_agent_config_does_not_depend_on_the_primary() -> None:
     """Regions and links come in the order of the roles."""
-    links = [*LINKS, WatchedLink("back", "copy", "west", "east", LinkMonitoring("exchanges"))]
+    links = [*LINKS, WatchedLink("back", "federation", "west", "east", LinkMonitoring("exchanges"))]
 
     def build_configuration(links, *members):
         fence = FenceConfiguration(members, "closed", (), (), ("shop", "probe"))
@@ -68,20 +68,6 @@ def recording():
     regions = {name: region("existing", context=name) for name in ("east", "west")}
     stack = parse(values(regions, topology=topology, links=[{"kind": "federation", **link}]))
     return record(lambda: build(stack))
-
-
-@pytest.mark.parametrize("replicate", ["queues", "exchanges", "both"])
-def test_only_agents_with_copies_get_their_code(replicate):
-    shop = {"exchanges": {"orders": {}}, "queues": {"work": {}}}
-    bindings = [{"exchange": "orders", "queue": "work"}]
-    regions = {name: region("existing", context=name) for name in ("east", "west")}
-    dr = {"shape": "active-passive", "primary": "east", "standby": ["west"], "replicate": replicate}
-    stack = parse(
-        values(regions, topology={"vhosts": {"shop": shop | {"bindings": bindings}}}, dr=dr)
-    )
-    code = record(lambda: build(stack)).find_one("ConfigMap", "west-warden").inputs["data"]
-    assert ("warren_copies.erl" in read_packed_modules(code)) == (replicate != "queues")
-    assert sum(map(len, code.values())) < 500_000, "a ConfigMap holds a MiB"
 
 
 def test_an_agent_that_can_vote_requests_more_cpu_than_one_that_measures(recording):

@@ -102,7 +102,6 @@ def test_fence_has_a_link_in_each_direction() -> None:
         ("west", "east"): "west.east:shop:copy",
     }
     assert list(found.inbound_links("east")) == list(found.outbound_links("east")) == ["west"]
-    assert found.list_probe_vhosts("east") == ["warren.replication"]
 
 
 def test_region_outside_dr_is_no_fence_member() -> None:

@@ -45,11 +45,6 @@ def describe_backup_change(change: ResourceChange) -> Iterator[Consequence]:
         yield Consequence(
             "The next backup deletes those older than the new limit.", is_dangerous=True
         )
-    if ended := sorted({item["exchange"] for item in old["copies"] if item not in new["copies"]}):
-        yield Consequence(
-            f"Messages of {', '.join(ended)} are no longer backed up from a standby copy.",
-            is_dangerous=not (old.get("replicas") and new.get("queues") == ".*"),
-        )
     if started := sorted(set(new.get("replicas", ())) - set(old.get("replicas", ()))):
         yield Consequence(f"The storage gets the messages of the queues of {', '.join(started)}.")
     if ended := sorted(set(old.get("replicas", ())) - set(new.get("replicas", ()))):

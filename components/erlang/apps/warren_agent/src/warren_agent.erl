@@ -65,5 +65,4 @@ workers() ->
      {warren_agent_replication, 250}, {warren_agent_voter, 250}, {warren_agent_role_fallback, 250},
      {warren_agent_tick_time, 2000}, {warren_agent_revision, 1000}, {warren_agent_spare_exchanges, 5000},
      {warren_agent_leaked_links, 5000}, {warren_agent_client_queues, 15_000},
-     {warren_agent_invalid_names, 15_000}, {warren_agent_backlogs, 15_000}
-     | warren_agent_copies:load_workers()].
+     {warren_agent_invalid_names, 15_000}, {warren_agent_backlogs, 15_000}].

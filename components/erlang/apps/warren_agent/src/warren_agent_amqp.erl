@@ -4,24 +4,15 @@
 %% A connection is linked to the process that opens it, and ends with it.
 -module(warren_agent_amqp).
 
--export([connect/2, connect_by_uri/2, open_channel/2, close/2, call/3, publish/4, publish/5, build_message/3,
-         subscribe/5, consume/5, offset_arguments/1, ack/3, enable_confirms/2, subscribe_to_confirms/2,
-         publish_and_confirm/4, message_type/1, stream_offset/1, remove_offset/1]).
-
--export_type([start_position/0]).
-
-%% Where a consumer starts in a stream: seconds since 1970, or an offset. none: for other queues.
--type start_position() :: none | first | {timestamp | offset, integer()}.
+-export([connect/2, connect_by_uri/2, open_channel/2, close/2, publish/5, consume/4, ack/3, enable_confirms/2,
+         publish_and_confirm/4, message_type/1]).
 
 %% The name of the agent's connections, as operators know it from the list of connections.
 -define(NAME, <<"warden">>).
-%% Unacknowledged deliveries: few, since a stream also delivers applications' messages, which may be large.
--define(PREFETCH, 10).
 %% A slow confirm is still a confirm: giving up early would report a busy broker as one that confirms nothing.
 -define(CONFIRM_TIMEOUT_MS, 60_000).
 %% Positions in the properties (#'P_basic'{}), which are in the order of AMQP 0-9-1.
 -define(CONTENT_TYPE, 2).
--define(HEADERS, 4).
 -define(DELIVERY_MODE, 5).
 -define(TYPE, 12).
 
@@ -70,55 +61,27 @@ close(Broker, Connection) ->
 -spec call(warren_agent_broker:broker(), pid(), tuple()) -> warren_agent_broker:answer(term()).
 call(Broker, Channel, Method) -> warren_agent_broker:call(Broker, amqp_channel, call, [Channel, Method]).
 
-%% Publishes a persistent message of a type to an exchange, with a routing key.
+%% Publishes a persistent JSON message of a type to an exchange, with a routing key.
 -spec publish(warren_agent_broker:broker(), pid(), {binary(), binary()}, binary(), binary()) ->
           warren_agent_broker:answer(term()).
 publish(Broker, Channel, {Exchange, Key}, Type, Body) ->
-    publish(Broker, Channel, {Exchange, Key, false}, build_message(Type, Type, Body)).
-
-%% Builds a persistent JSON message of a type, with the value by which a stream can be filtered.
--spec build_message(binary(), binary(), binary()) -> {amqp_msg, tuple(), binary()}.
-build_message(Type, Filter, Body) ->
-    Properties = [{1, 'P_basic'}, {?CONTENT_TYPE, <<"application/json">>}, {?DELIVERY_MODE, 2}, {?TYPE, Type},
-                  {?HEADERS, [{<<"x-stream-filter-value">>, longstr, Filter}]}],
-    {amqp_msg, erlang:make_tuple(15, undefined, Properties), Body}.
-
-%% Mandatory: the broker returns the message if no queue gets it.
--spec publish(warren_agent_broker:broker(), pid(), {binary(), binary(), Mandatory :: boolean()}, tuple()) ->
-          warren_agent_broker:answer(term()).
-publish(Broker, Channel, {Exchange, Key, Mandatory}, Message) ->
+    Fields = [{1, 'P_basic'}, {?CONTENT_TYPE, <<"application/json">>}, {?DELIVERY_MODE, 2}, {?TYPE, Type}],
     warren_agent_broker:call(Broker, amqp_channel, cast,
-                             [Channel, {'basic.publish', 0, Exchange, Key, Mandatory, false}, Message]).
+                             [Channel, {'basic.publish', 0, Exchange, Key, false, false},
+                              {amqp_msg, erlang:make_tuple(15, undefined, Fields), Body}]).
 
-%% Consumes a queue, or the chunks of a stream that contain heartbeats. The calling process gets the client's
-%% messages: {{'basic.deliver', Consumer, Tag, Redelivered, Exchange, RoutingKey}, {amqp_msg, Properties,
-%% Body}}.
--spec subscribe(warren_agent_broker:broker(), pid(), binary(), binary(), start_position()) ->
-          warren_agent_broker:answer(term()).
-subscribe(Broker, Channel, Queue, Consumer, From) ->
-    Filter = case From of
-                 none -> [];
-                 _ -> [{<<"x-stream-filter">>, longstr, warren_agent_heartbeat:message_type()}]
-             end,
-    consume(Broker, Channel, {Queue, Consumer}, ?PREFETCH, offset_arguments(From) ++ Filter).
-
+%% Consumes a queue. The calling process gets the client's messages: {{'basic.deliver', Consumer, Tag,
+%% Redelivered, Exchange, RoutingKey}, {amqp_msg, Properties, Body}}.
 %% Prefetch: number of deliveries that may be unacknowledged.
--spec consume(warren_agent_broker:broker(), pid(), {binary(), binary()}, pos_integer(), [tuple()]) ->
+-spec consume(warren_agent_broker:broker(), pid(), {binary(), binary()}, pos_integer()) ->
           warren_agent_broker:answer(term()).
-consume(Broker, Channel, {Queue, Consumer}, Prefetch, Arguments) ->
-    Consume = {'basic.consume', 0, Queue, Consumer, false, false, false, false, Arguments},
+consume(Broker, Channel, {Queue, Consumer}, Prefetch) ->
+    Consume = {'basic.consume', 0, Queue, Consumer, false, false, false, false, []},
     maybe
         Limited = call(Broker, Channel, {'basic.qos', 0, Prefetch, false}),
         ok ?= warren_agent_broker:expect({'basic.qos_ok'}, Limited),
         warren_agent_broker:call(Broker, amqp_channel, subscribe, [Channel, Consume, self()])
     end.
-
-%% Returns the consumer arguments for a start position in a stream.
--spec offset_arguments(start_position()) -> [tuple()].
-offset_arguments(none) -> [];
-offset_arguments(first) -> [{<<"x-stream-offset">>, longstr, <<"first">>}];
-offset_arguments({timestamp, Seconds}) -> [{<<"x-stream-offset">>, timestamp, Seconds}];
-offset_arguments({offset, Offset}) -> [{<<"x-stream-offset">>, long, Offset}].
 
 %% Acknowledges all deliveries up to Tag. Waits until the client has taken it: if two overtook each other, the
 %% broker would close the channel.
@@ -131,18 +94,6 @@ ack(Broker, Channel, Tag) ->
 -spec enable_confirms(warren_agent_broker:broker(), pid()) -> ok | {error, term()}.
 enable_confirms(Broker, Channel) ->
     warren_agent_broker:expect({'confirm.select_ok'}, call(Broker, Channel, {'confirm.select', false})).
-
-%% Enables confirms, and has them sent to the calling process: {'basic.ack', Tag, Multiple} or {'basic.nack',
-%% Tag, Multiple, Requeue}; tags count from 1. A returned message comes before its confirm, as
-%% {{'basic.return', ...}, Message}.
--spec subscribe_to_confirms(warren_agent_broker:broker(), pid()) -> ok | {error, term()}.
-subscribe_to_confirms(Broker, Channel) ->
-    maybe
-        ok ?= enable_confirms(Broker, Channel),
-        _ = warren_agent_broker:call(Broker, amqp_channel, register_return_handler, [Channel, self()]),
-        Answer = warren_agent_broker:call(Broker, amqp_channel, register_confirm_handler, [Channel, self()]),
-        warren_agent_broker:expect(ok, Answer)
-    end.
 
 %% Publishes to an existing queue, and waits for the confirm.
 -spec publish_and_confirm(warren_agent_broker:broker(), pid(), binary(), binary()) -> ok | {error, term()}.
@@ -164,25 +115,3 @@ publish_and_confirm(Broker, Channel, Queue, Body) ->
 
 -spec message_type(tuple()) -> term().
 message_type(Properties) -> element(?TYPE, Properties).
-
--spec stream_offset(tuple()) -> integer() | undefined.
-stream_offset(Properties) ->
-    case lists:keyfind(<<"x-stream-offset">>, 1, headers(Properties)) of
-        {_, _, Offset} when is_integer(Offset) -> Offset;
-        _ -> undefined
-    end.
-
-%% Restores the properties that a message had before it went into the stream.
--spec remove_offset(tuple()) -> tuple().
-remove_offset(Properties) ->
-    case lists:keydelete(<<"x-stream-offset">>, 1, headers(Properties)) of
-        [] -> setelement(?HEADERS, Properties, undefined);
-        Headers -> setelement(?HEADERS, Properties, Headers)
-    end.
-
--spec headers(tuple()) -> [tuple()].
-headers(Properties) ->
-    case element(?HEADERS, Properties) of
-        Headers when is_list(Headers) -> Headers;
-        _ -> []
-    end.

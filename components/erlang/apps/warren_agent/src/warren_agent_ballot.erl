@@ -31,8 +31,8 @@
 %% A ballot, and what holds at the moment. suspects: the primary is lost or stalled, seen from here.
 %% prevote: it would also vote. standing: it asks for votes at the epoch of its own.
 %% released: none of its brokers has a lease of a lower epoch.
-%% stalled: it is primary, and confirms nothing at the moment. alarm: it has a memory or disk alarm. Agents
-%% before 0.6.0 tell neither. outdated: it lacks something that the stack has declared in the primary.
+%% stalled: it is primary, and confirms nothing at the moment. alarm: it has a memory or disk alarm.
+%% outdated: it lacks something that the stack has declared in the primary.
 %% A region that is no voter only tells its sync record.
 -type statement() :: #{epoch := non_neg_integer(), armed := boolean(), suspects := boolean(),
                        prevote := boolean(), standing := boolean(), released := non_neg_integer(),

@@ -6,14 +6,13 @@
 
 -export([call/4, call_within/5, cast/4, call_on/5, multicall/5, collect_answers/5, call_each/3,
          call_each_on/4, external_fun/2, find_raft_servers/2]).
--export([nest_call/3, run_nested/3, expect/2, unwrap/1, run_parallel/1, exit_with_result/1]).
+-export([expect/2, unwrap/1, run_parallel/1, exit_with_result/1]).
 
--export_type([broker/0, answer/1, nested/0]).
+-export_type([broker/0, answer/1]).
 
 %% The broker's node; tests answer by a function.
 -type broker() :: node() | fun((module(), atom(), [term()]) -> term()).
 -type answer(Value) :: {ok, Value} | {error, term()}.
--opaque nested() :: {nested, function(), [term()]}.
 
 %% Milliseconds. Longer than a healthy broker takes, and short enough for a watermark each second.
 -define(TIMEOUT, 1500).
@@ -87,24 +86,6 @@ call_each_on(Broker, Node, {Module, Function, More}, Items) ->
     request_list(Items, fun() -> call_on(Broker, Node, lists, zipwith, Arguments) end);
 call_each_on(Broker, Node, Function, Items) ->
     request_list(Items, fun() -> call_on(Broker, Node, lists, map, [external_fun(Function, 1), Items]) end).
-
-%% A call whose arguments may be the results of such calls. Only the outermost result leaves the broker, so
-%% messages of any size can be looked at there.
-%%
-%% lists:zipwith/3 computes the arguments, and lists:foldl/3 passes them on to the function.
--spec nest_call(module(), atom(), [term()]) -> nested().
-nest_call(Module, Function, Arguments) ->
-    {Inner, Inputs} = lists:unzip([case Argument of
-                                       {nested, Fun, InnerArguments} -> {Fun, InnerArguments};
-                                       _ -> {fun erlang:hd/1, [[Argument]]}
-                                   end || Argument <- Arguments]),
-    {nested, fun lists:foldl/3,
-     [fun erlang:apply/2, [fun erlang:apply/2, Inner, Inputs],
-      [fun lists:zipwith/3, erlang:make_fun(Module, Function, length(Arguments))]]}.
-
--spec run_nested(broker(), node(), nested()) -> answer(term()).
-run_nested(Broker, Node, {nested, Function, Arguments}) ->
-    call_on(Broker, Node, erlang, apply, [Function, Arguments]).
 
 %% Refers to a function by name, so that the broker runs its own code.
 -spec external_fun({module(), atom()}, 1 | 2) -> function().

@@ -3,12 +3,12 @@
 %% A channel that fails leaves the others alone. It is opened again when it is next needed, after a pause.
 -module(warren_agent_channels).
 
--export([new/1, ensure_channel/4, clear_backoff/2, consume/5, find_consumer/2, open_purposes/1,
+-export([new/1, ensure_channel/4, clear_backoff/2, consume/4, find_consumer/2, open_purposes/1,
          close_all_except/3, handle_closure/3, close_channel/3, close_all/2]).
 
 -export_type([channels/0, purpose/0]).
 
-%% What a channel is for: atoms, binaries and booleans.
+%% What a channel is for: atoms and binaries.
 -type purpose() :: tuple().
 %% part: the worker whose failures are counted; connections: by vhost; channels: with their monitors;
 %% resting: purposes whose channel failed, and the end of their backoff.
@@ -17,6 +17,8 @@
 
 %% Milliseconds before a failed channel is opened again: a missing queue closes it each time.
 -define(BACKOFF, 5000).
+%% Deliveries that may be unacknowledged.
+-define(PREFETCH, 10).
 
 -spec new(module()) -> channels().
 new(Worker) -> #{part => Worker, connections => #{}, channels => #{}, resting => #{}}.
@@ -65,22 +67,20 @@ start_backoff(Purpose, #{resting := Resting} = Pool) ->
 -spec clear_backoff(purpose(), channels()) -> channels().
 clear_backoff(Purpose, #{resting := Resting} = Pool) -> Pool#{resting := maps:remove(Purpose, Resting)}.
 
-%% Consumes a queue, over a channel of its own. `new`: since this call; `none`: it failed.
--spec consume(purpose(), warren_agent_config:queue(), warren_agent_amqp:start_position(),
-              warren_agent_broker:broker(), channels()) ->
-          {open | new | none, channels()}.
-consume(Purpose, {Vhost, Queue}, From, Broker, Channels) ->
+%% Consumes a queue over a channel of its own, unless it does already.
+-spec consume(purpose(), warren_agent_config:queue(), warren_agent_broker:broker(), channels()) -> channels().
+consume(Purpose, {Vhost, Queue}, Broker, Channels) ->
     case ensure_channel(Purpose, Vhost, Broker, Channels) of
         {new, Channel, Open} ->
-            case warren_agent_amqp:subscribe(Broker, Channel, Queue, consumer_tag(Purpose), From) of
-                {ok, _} -> {new, Open};
+            case warren_agent_amqp:consume(Broker, Channel, {Queue, consumer_tag(Purpose)}, ?PREFETCH) of
+                {ok, _} -> Open;
                 {error, Reason} ->
-                    {none, record_failure(Purpose, "queue ~ts in vhost ~ts can't be consumed: ~ts",
-                                          [Queue, Vhost, warren_agent_reasons:describe(Reason)],
-                                          close_channel(Purpose, Broker, Open))}
+                    record_failure(Purpose, "queue ~ts in vhost ~ts can't be consumed: ~ts",
+                                   [Queue, Vhost, warren_agent_reasons:describe(Reason)],
+                                   close_channel(Purpose, Broker, Open))
             end;
-        {open, _, Open} -> {open, Open};
-        {none, Left} -> {none, Left}
+        {open, _, Open} -> Open;
+        {none, Left} -> Left
     end.
 
 -spec consumer_tag(purpose()) -> binary().

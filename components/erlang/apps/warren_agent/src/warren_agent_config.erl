@@ -7,44 +7,33 @@
 -behaviour(warren_agent_worker).
 
 -export([current/0, decode/1, fence_config/0, list_voters/1, list_observers/1, measured_queues/1,
-         outgoing_heartbeats/1, incoming_heartbeats/1, local_copies/1]).
+         outgoing_heartbeats/1, incoming_heartbeats/1]).
 -export([start/1, tick/2]).
 
--export_type([config/0, queue/0, exchange/0, heartbeat/0, copy/0, route/0, link/0, fence/0, role_queue/0,
-              automatic/0]).
+-export_type([config/0, queue/0, exchange/0, heartbeat/0, link/0, fence/0, role_queue/0, automatic/0]).
 
 %% Vhost and name.
 -type queue() :: {binary(), binary()}.
 -type exchange() :: {binary(), binary()}.
 %% The route of a heartbeat.
 -type heartbeat() :: #{link := binary(), source := binary(), target := binary(), vhost := binary(),
-                       exchange := binary(), routing_key := binary(), queue := binary(),
-                       stream := boolean()}.
-%% outbound: the outbound queue. via: other exchanges whose messages reach the queues through this one.
--type copy() :: #{link := binary(), source := binary(), target := binary(), vhost := binary(),
-                  exchange := binary(), outbound := binary(), stream := binary(), holes := binary(),
-                  queues := [binary()], routes := [route()], via := [binary()]}.
-%% How a replay's messages get into queues: published to `entry`.
--type route() :: #{queues := [binary()], entry := binary(), exchanges := [map()], bindings := [map()]}.
+                       exchange := binary(), routing_key := binary(), queue := binary()}.
 %% feeds: vhost, exchange and queue.
 -type link() :: #{name := binary(), kind := binary(), from := binary(), to := binary(),
                   backlog := [queue()], feeds := [{binary(), binary(), binary()}]}.
-%% left_out: by standby, the vhosts and queues that the stack does not copy on purpose.
-%% expiring: queues that RabbitMQ deletes while they have no consumers.
 %% observed: in an observer, the queues of its roles. In a fenced region, those of its observers.
 -type config() :: #{region := binary(), queues := [queue()], links := [link()], beats := [heartbeat()],
-                    copies := [copy()], certificates := [#{name := binary(), file := binary()}],
+                    certificates := [#{name := binary(), file := binary()}],
                     fence := unknown | off | fence(), backup := boolean(),
-                    left_out := [{binary(), binary() | queue()}], expiring := [queue()],
                     observed => [role_queue()], replication => replication()}.
 %% sources: the name of the link from each region with a replica here. excluded: by vhost, the patterns of the
 %% queues that are not replicated; null for all. The patterns of the vhost <<>> hold in every vhost.
 -type replication() :: #{sources := #{binary() => binary()}, excluded := #{binary() => null | [binary()]}}.
 %% members: the regions that can be primary. exempt: only if the brokers have a watchdog, the users that it
-%% lets in while the region is closed. next_probe: the queue to use once that of `probe` is gone.
+%% lets in while the region is closed.
 -type fence() :: #{region := binary(), members := [binary()],
                    without_quorum := warren_agent_role:without_quorum(),
-                   ways := [role_queue()], probe := queue(), next_probe => queue(),
+                   ways := [role_queue()], probe := queue(),
                    port := inet:port_number(), exchanges := [exchange()], exempt => [binary()],
                    automatic => automatic()}.
 %% voters: the members, and the witness.
@@ -55,9 +44,8 @@
 
 -spec current() -> config().
 current() ->
-    warren_agent_cache:get(config, #{region => <<>>, queues => [], links => [], beats => [], copies => [],
-                                     certificates => [], fence => unknown, backup => false, left_out => [],
-                                     expiring => []}).
+    warren_agent_cache:get(config, #{region => <<>>, queues => [], links => [], beats => [], certificates => [],
+                                     fence => unknown, backup => false}).
 
 %% Returns unknown until a configuration has been read.
 -spec fence_config() -> unknown | off | fence().
@@ -75,12 +63,8 @@ list_observers(Config) ->
 
 %% All queues whose watermark is measured: applications' quorum queues, and those of links.
 -spec measured_queues(config()) -> [queue()].
-measured_queues(#{region := Region, queues := Queues, links := Links, copies := Copies}) ->
-    lists:usort(Queues ++ [Queue || #{backlog := Backlog} <- Links, Queue <- Backlog]
-                ++ [{Vhost, Name}
-                    || #{source := Source, vhost := Vhost, outbound := Outbound, holes := Holes,
-                         queues := Carried} <- Copies,
-                       Source =:= Region, Name <- [Outbound, Holes | Carried]]).
+measured_queues(#{queues := Queues, links := Links}) ->
+    lists:usort(Queues ++ [Queue || #{backlog := Backlog} <- Links, Queue <- Backlog]).
 
 -spec outgoing_heartbeats(config()) -> [heartbeat()].
 outgoing_heartbeats(#{region := Region, beats := Beats}) ->
@@ -89,11 +73,6 @@ outgoing_heartbeats(#{region := Region, beats := Beats}) ->
 -spec incoming_heartbeats(config()) -> [heartbeat()].
 incoming_heartbeats(#{region := Region, beats := Beats}) ->
     [Beat || #{target := Target} = Beat <- Beats, Target =:= Region].
-
-%% Returns the standby copies that this region keeps.
--spec local_copies(config()) -> [copy()].
-local_copies(#{region := Region, copies := Copies}) ->
-    [Copy || #{target := Target} = Copy <- Copies, Target =:= Region].
 
 -spec start(warren_agent_worker:context()) -> none | [binary()].
 start(_) -> none.
@@ -160,12 +139,12 @@ activate({error, Reason}) ->
 -spec decode(binary()) -> {ok, config()} | {error, term()}.
 decode(Text) -> try {ok, parse_config(json:decode(Text))} catch error:Reason -> {error, Reason} end.
 
-%% Version 2 has the same fields. It is for agents that keep a serving region open until it has a role.
+%% Code can arrive before its configuration. That of warren 0.11.0 may have version 2, with the same fields,
+%% and heartbeats through streams, which are left out.
 -spec parse_config(term()) -> config().
 parse_config(#{<<"v">> := Version} = Json) when Version =:= 1; Version =:= 2 ->
-    #{region := Region, queues := Queues, links := Links, beats := Beats, copies := Copies,
-      certificates := Certificates} =
-        pick_fields([region, queues, links, beats, copies, certificates], Json),
+    #{region := Region, queues := Queues, links := Links, beats := Beats, certificates := Certificates} =
+        pick_fields([region, queues, links, beats, certificates], Json),
     Optional = maps:merge(#{replication => pick_fields([sources, excluded], Replication)
                             || #{<<"replication">> := Replication} <- [Json]},
                           #{observed => parse_role_queues(Given) || #{<<"observed">> := Given} <- [Json]}),
@@ -173,19 +152,10 @@ parse_config(#{<<"v">> := Version} = Json) when Version =:= 1; Version =:= 2 ->
       region => Region,
       queues => pick_tuples([vhost, queue], Queues),
       links => [parse_link(Link) || Link <- Links],
-      beats => [pick_fields([link, source, target, vhost, exchange, routing_key, queue, stream], Beat)
-                || Beat <- Beats],
-      copies => [parse_copy(Copy) || Copy <- Copies],
+      beats => [pick_fields([link, source, target, vhost, exchange, routing_key, queue], Beat)
+                || Beat <- Beats, not maps:get(<<"stream">>, Beat, false)],
       certificates => [pick_fields([name, file], Certificate) || Certificate <- Certificates],
       backup => maps:get(<<"backup">>, Json, false),
-      left_out => [{Target, Place}
-                   || #{<<"target">> := Target, <<"vhost">> := Vhost} = Item
-                          <- maps:get(<<"left_out">>, Json, []),
-                      Place <- case Item of
-                                   #{<<"queues">> := Names} -> [{Vhost, Name} || Name <- Names];
-                                   _ -> [Vhost]
-                               end],
-      expiring => pick_tuples([vhost, queue], maps:get(<<"expiring">>, Json, [])),
       fence => case Json of
                    #{<<"fence">> := Fence} -> parse_fence(Region, Fence);
                    _ -> off
@@ -208,22 +178,6 @@ parse_link(Json) ->
     Link#{backlog := pick_tuples([vhost, queue], Backlog),
           feeds := pick_tuples([vhost, exchange, queue], Feeds)}.
 
-%% The document's key for the outbound queue is `tee`.
--spec parse_copy(map()) -> copy().
-parse_copy(Json) ->
-    #{tee := Outbound, routes := Routes} = Copy =
-        pick_fields([link, source, target, vhost, exchange, tee, stream, holes, queues, routes], Json),
-    (maps:remove(tee, Copy))#{outbound => Outbound, routes := [parse_route(Route) || Route <- Routes],
-                              via => maps:get(<<"via">>, Json, [])}.
-
--spec parse_route(map()) -> route().
-parse_route(Json) ->
-    #{exchanges := Exchanges, bindings := Bindings} = Route =
-        pick_fields([queues, entry, exchanges, bindings], Json),
-    Route#{exchanges := [pick_fields([name, type, arguments], Exchange) || Exchange <- Exchanges],
-           bindings := [pick_fields([source, destination, destination_type, routing_key, arguments], Binding)
-                        || Binding <- Bindings]}.
-
 %% The document's key for `without_quorum` is `alone`.
 -spec parse_fence(binary(), map()) -> fence().
 parse_fence(Region, Json) ->
@@ -231,9 +185,7 @@ parse_fence(Region, Json) ->
         pick_fields([members, alone, probe, port, exchanges], Json),
     Optional = maps:merge(#{exempt => Users || #{<<"exempt">> := Users} <- [Json]},
                           #{automatic => parse_automatic(Given) || #{<<"automatic">> := Given} <- [Json]}),
-    NextProbe = #{next_probe => {Vhost, Queue}
-                  || #{<<"next_probe">> := #{<<"vhost">> := Vhost, <<"queue">> := Queue}} <- [Json]},
-    (maps:merge(maps:merge(Optional, NextProbe), maps:with([members, port], Fence)))
+    (maps:merge(Optional, maps:with([members, port], Fence)))
         #{region => Region, ways => parse_role_queues(Json),
           without_quorum => maps:get(WithoutQuorum, #{<<"open">> => open, <<"closed">> => closed}),
           probe => hd(pick_tuples([vhost, queue], [Probe])),
@@ -244,8 +196,5 @@ parse_role_queues(#{<<"out">> := Out, <<"in">> := In}) ->
     [{Direction, Vhost, Queue} || {Direction, Queues} <- [{out, Out}, {in, In}],
                                   {Vhost, Queue} <- pick_tuples([vhost, queue], Queues)].
 
-%% New code may start before the configuration of its release is mounted.
 -spec parse_automatic(map()) -> automatic().
-parse_automatic(Json) ->
-    pick_fields([voters, lease_ms, max_lag_ms, hold_down_ms, max_stall_ms],
-                maps:merge(#{<<"max_stall_ms">> => 300_000}, Json)).
+parse_automatic(Json) -> pick_fields([voters, lease_ms, max_lag_ms, hold_down_ms, max_stall_ms], Json).

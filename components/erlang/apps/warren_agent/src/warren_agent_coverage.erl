@@ -1,75 +1,43 @@
-%% Decides which messages of a queue a failover to a standby would carry. Pure.
+%% Decides whether a failover to a standby would carry a queue's messages. Pure.
 -module(warren_agent_coverage).
 
--export([standby_regions/1, build_index/2, decide_coverage/3, is_internal_queue/1]).
+-export([standby_regions/1, decide_coverage/4, is_internal_queue/1]).
 
--export_type([kind/0, reason/0, index/0, decision/0]).
+-export_type([kind/0, reason/0, decision/0]).
 
 %% temporary: exclusive, auto-delete or not durable. Such a queue does not outlive its clients or its broker.
 -type kind() :: quorum | classic | stream | temporary.
 %% Why messages are not carried; the command `warren` has the text and remedy of each.
-%% left_out: the stack says so; undeclared: the stack does not know the queue; unrouted: no copied exchange
-%% routes to it; expires: the standby deletes the queue, which has no consumers there; bypassed: the queue is
-%% copied, but these messages passed no copied exchange.
--type reason() :: left_out | stream | classic | undeclared | unrouted | expires | bypassed.
-%% {exchanges, Names}: only the messages that were published to one of these exchanges.
-%% ignored: it is temporary, or promises nothing, or is replicated as a whole, which its standby reports on.
--type decision() :: {exchanges, [binary()]} | {none, reason()} | ignored.
--opaque index() :: #{copied := #{warren_agent_config:queue() => [binary()]},
-                     declared := #{warren_agent_config:queue() => true},
-                     expiring := #{warren_agent_config:queue() => true},
-                     left_out := #{binary() | warren_agent_config:queue() => true},
-                     excluded => #{binary() => null | [binary()]}}.
+%% left_out: the stack says so; unreplicated: the standby keeps no replica of this region.
+-type reason() :: left_out | classic | unreplicated.
+%% ignored: it is temporary, or promises nothing, or is replicated, which its standby reports on.
+-type decision() :: reason() | ignored.
 
 -spec standby_regions(warren_agent_config:config()) -> [binary()].
-standby_regions(#{region := Region, copies := Copies, fence := Fence}) ->
-    lists:usort([Target || #{source := Source, target := Target} <- Copies, Source =:= Region]
-                ++ [Member || #{members := Members} <- [Fence], lists:member(Region, Members),
-                              Member <- Members]) -- [Region].
+standby_regions(#{region := Region, fence := Fence}) ->
+    [Member || #{members := Members} <- [Fence], lists:member(Region, Members), Member <- Members,
+               Member =/= Region].
 
-%% Indexes what the configuration says about one standby, for many decisions.
--spec build_index(warren_agent_config:config(), binary()) -> index().
-build_index(#{replication := #{sources := Sources, excluded := Excluded}}, Standby)
-  when is_map_key(Standby, Sources) ->
-    #{copied => #{}, declared => #{}, expiring => #{}, left_out => #{}, excluded => Excluded};
-build_index(#{region := Region, copies := Copies, queues := Declared, left_out := LeftOut,
-              expiring := Expiring},
-            Standby) ->
-    Entries = [{{Vhost, Queue}, Entry}
-               || #{source := Source, target := Target, vhost := Vhost, exchange := Exchange, via := Via,
-                    queues := Queues} <- Copies,
-                  {Source, Target} =:= {Region, Standby}, Queue <- Queues, Entry <- [Exchange | Via]],
-    #{copied => maps:groups_from_list(fun({Queue, _}) -> Queue end, fun({_, Entry}) -> Entry end,
-                                      lists:usort(Entries)),
-      declared => maps:from_keys(Declared, true), expiring => maps:from_keys(Expiring, true),
-      left_out => maps:from_keys([Place || {Target, Place} <- LeftOut, Target =:= Standby], true)}.
-
-%% The one place that says whether a queue is carried to a standby: wholly, partly or not, and why.
--spec decide_coverage(warren_agent_config:queue(), kind(), index()) -> decision().
-decide_coverage({Vhost, Name}, Kind, #{excluded := Excluded}) ->
-    Patterns = maps:get(Vhost, Excluded, []),
-    IsAtMostOnce = is_at_most_once(Name),
-    OfAllVhosts = maps:get(<<>>, Excluded, []),
-    LeftOut = Patterns =:= null
-        orelse lists:any(fun(One) -> re:run(Name, One) =/= nomatch end, Patterns ++ OfAllVhosts),
-    if
-        Kind =:= temporary; IsAtMostOnce -> ignored;
-        LeftOut -> {none, left_out};
-        Kind =:= quorum; Kind =:= stream -> ignored;
-        true -> {none, Kind}
-    end;
-decide_coverage({Vhost, Name} = Queue, Kind,
-                #{copied := Copied, declared := Declared, left_out := LeftOut, expiring := Expiring}) ->
-    IsAtMostOnce = is_at_most_once(Name),
-    if
-        Kind =:= temporary; IsAtMostOnce -> ignored;
-        is_map_key(Vhost, LeftOut); is_map_key(Queue, LeftOut) -> {none, left_out};
-        Kind =:= stream; Kind =:= classic -> {none, Kind};
-        is_map_key(Queue, Expiring) -> {none, expires};
-        is_map_key(Queue, Copied) -> {exchanges, map_get(Queue, Copied)};
-        is_map_key(Queue, Declared) -> {none, unrouted};
-        true -> {none, undeclared}
+%% The one place that says why a queue is not carried to a standby.
+-spec decide_coverage(warren_agent_config:queue(), kind(), Standby :: binary(),
+                      warren_agent_config:config()) -> decision().
+decide_coverage({_, Name} = Queue, Kind, Standby, Config) ->
+    case {Kind =:= temporary orelse is_at_most_once(Name), Config} of
+        {true, _} -> ignored;
+        {_, #{replication := #{sources := #{Standby := _}, excluded := Excluded}}} ->
+            case is_excluded(Queue, Excluded) of
+                true -> left_out;
+                false when Kind =:= classic -> classic;
+                false -> ignored
+            end;
+        _ -> unreplicated
     end.
+
+-spec is_excluded(warren_agent_config:queue(), #{binary() => null | [binary()]}) -> boolean().
+is_excluded({Vhost, Name}, Excluded) ->
+    Patterns = maps:get(Vhost, Excluded, []),
+    Patterns =:= null orelse
+        lists:any(fun(One) -> re:run(Name, One) =/= nomatch end, Patterns ++ maps:get(<<>>, Excluded, [])).
 
 %% Whether a queue is that of an MQTT session's subscriptions with QoS 0, whose messages may be lost.
 -spec is_at_most_once(binary()) -> boolean().

@@ -17,12 +17,9 @@
 %% Milliseconds without a sign of life after which a region counts as silent.
 -define(SILENT, 2500).
 
-%% Where there are standby copies too, they serve until the replica has been complete.
 -spec select_replicas(warren_agent_config:config(), #{binary() => map()}) -> replicas().
-select_replicas(#{replication := #{sources := Sources}} = Config, Reported) ->
-    Copied = [Source || #{source := Source} <- warren_agent_config:local_copies(Config)],
-    #{Source => Replica || Source := _ <- Sources, Replica <- [maps:get(Source, Reported, unknown)],
-                           has_been_complete(Replica) orelse not lists:member(Source, Copied)};
+select_replicas(#{replication := #{sources := Sources}}, Reported) ->
+    #{Source => maps:get(Source, Reported, unknown) || Source := _ <- Sources};
 select_replicas(_, _) -> #{}.
 
 -spec has_been_complete(unknown | map()) -> boolean().
@@ -88,7 +85,7 @@ finish_restore(#{id := Id, from := From, restored_before := Before, lacking := L
                     Dropped = count_dropped(Replicas),
                     Drops = describe_drops(maps:get(dropped, Promotion, #{}), Dropped),
                     (add_proof(Promotion, Replica, Drops))
-                        #{state := <<"done">>, ended => Now, clock => Now, dropped => Dropped,
+                        #{state := <<"done">>, ended => Now, dropped => Dropped,
                           delivered => max(0, count_restored(Replicas) - Before),
                           lacking := Lacking ++ describe_unrestored(From, Replica) ++ Drops};
                 false -> Promotion

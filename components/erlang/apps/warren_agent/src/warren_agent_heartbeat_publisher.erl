@@ -1,10 +1,8 @@
-%% Publishes heartbeats on the route of each link that leads out of this region, once a second, and whenever
-%% watermarks were measured.
+%% Publishes heartbeats on the route of each link that leads out of this region, once a second.
 -module(warren_agent_heartbeat_publisher).
 
 -behaviour(warren_agent_worker).
 
--export([build_heartbeat/4]).
 -export([start/1, tick/2, handle_message/3, stop/2]).
 
 -type channels() :: warren_agent_channels:channels().
@@ -19,11 +17,9 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
     case warren_agent_node:is_active() of
         false -> warren_agent_channels:close_all(Broker, Channels);
         true ->
-            Config = warren_agent_config:current(),
-            Watermarks = warren_agent_cache:entries_of_kind(watermark),
+            #{region := Region} = Config = warren_agent_config:current(),
             lists:foldl(fun(Route, Open) ->
-                                publish_heartbeat(Route, build_heartbeat(Route, Config, Watermarks, Clock()),
-                                                  Broker, Open)
+                                publish_heartbeat(Route, #{source => Region, time => Clock()}, Broker, Open)
                         end, Channels, heartbeat_routes(Config))
     end.
 
@@ -46,12 +42,6 @@ publish_heartbeat({Vhost, Exchange, Key} = Route, Heartbeat, Broker, Channels) -
             warren_agent_cache:increment({sent, beats}),
             Open
     end.
-
-%% Watermarks: the cache's entries.
--spec build_heartbeat(route(), warren_agent_config:config(), map(), integer()) ->
-          warren_agent_heartbeat:heartbeat().
-build_heartbeat(Route, #{region := Region} = Config, Watermarks, Now) ->
-    (warren_agent_copies:fill_heartbeat(Route, Config, Watermarks))#{source => Region, time => Now}.
 
 -spec handle_message(term(), channels(), warren_agent_worker:context()) -> channels().
 handle_message(Message, Channels, #{broker := Broker}) ->

@@ -8,18 +8,15 @@
 
 -export([start/1, tick/2, current/0, summaries/1, received_summaries/0, describe_queues/3]).
 
--export_type([inventory/0, subject/0, described/0]).
+-export_type([inventory/0, described/0]).
 
 -type broker() :: warren_agent_broker:broker().
 -type queue() :: warren_agent_config:queue().
-%% By standby. carried: queues whose messages were all examined, and would all be carried. retained:
-%% MQTT's retained messages, which are in no queue.
+%% By standby. retained: MQTT's retained messages, which are in no queue.
 -type inventory() :: #{binary() => #{at := integer(), rows := [warren_agent_inventory_summary:row()],
-                                     carried := [queue()], retained := non_neg_integer()}}.
-%% A queue that is copied, and the exchanges whose messages are.
--type subject() :: {queue(), [binary()]}.
+                                     retained := non_neg_integer()}}.
 -type described() :: #{queue() => {warren_agent_coverage:kind(), Server :: term()}}.
--type state() :: #{queues := described(), described := integer(), scans := #{subject() => map()}}.
+-type state() :: #{queues := described(), described := integer()}.
 
 %% Milliseconds after which known queues are looked up again: one may have been declared anew.
 -define(DESCRIBE_EVERY, 60_000).
@@ -29,7 +26,7 @@
 -define(MEMORY, warren_inventories).
 
 -spec start(warren_agent_worker:context()) -> state().
-start(_) -> #{queues => #{}, described => 0, scans => #{}}.
+start(_) -> #{queues => #{}, described => 0}.
 
 -spec tick(state(), warren_agent_worker:context()) -> state().
 tick(State, #{broker := Broker, clock := Clock} = Context) ->
@@ -37,8 +34,7 @@ tick(State, #{broker := Broker, clock := Clock} = Context) ->
     case warren_agent_node:is_active() andalso warren_agent_coverage:standby_regions(Config) of
         [_ | _] = Standbys ->
             remember_received(Broker),
-            Indexes = #{Standby => warren_agent_coverage:build_index(Config, Standby) || Standby <- Standbys},
-            take_inventory(Broker, Indexes, Clock(), State);
+            take_inventory(Broker, Standbys, Clock(), State);
         _ ->
             warren_agent_cache:delete([inventory]),
             start(Context)
@@ -81,56 +77,34 @@ remember_received(Broker) ->
         {error, _} -> warren_agent_cache:put({inventory, received}, received_summaries())
     end.
 
--spec take_inventory(broker(), #{binary() => warren_agent_coverage:index()}, integer(), state()) -> state().
-take_inventory(Broker, Indexes, Now, #{described := Described} = State)
+-spec take_inventory(broker(), Standbys :: [binary()], integer(), state()) -> state().
+take_inventory(Broker, Standbys, Now, #{described := Described} = State)
   when Now - Described >= ?DESCRIBE_EVERY ->
-    take_inventory(Broker, Indexes, Now, State#{queues := #{}, described := Now});
-take_inventory(Broker, Indexes, Now, #{queues := Cached, scans := Before} = State) ->
+    take_inventory(Broker, Standbys, Now, State#{queues := #{}, described := Now});
+take_inventory(Broker, Standbys, Now, #{queues := Cached} = State) ->
     case list_queues(Broker, Cached) of
         {ok, Queues} ->
-            Decisions = #{Standby => [{Queue, warren_agent_coverage:decide_coverage(Queue, Kind, Index)}
-                                      || Queue := {Kind, _} <- Queues]
-                          || Standby := Index <- Indexes},
-            Subjects = lists:usort([{Queue, Exchanges}
-                                    || _ := All <- Decisions, {Queue, {exchanges, Exchanges}} <- All]),
             Depths = read_depths(Broker),
-            Scans = warren_agent_copies:scan_logs(Broker, Subjects, Queues, Before, Now),
             Retained = warren_agent_retained:count(Broker, maps:get(running, warren_agent_node:status())),
             warren_agent_cache:put({inventory, own},
-                                   #{Standby => (count_unprotected(All, Depths, Scans, Now))
-                                                    #{retained => Retained}
-                                     || Standby := All <- Decisions}),
-            State#{queues := Queues, scans := Scans};
+                                   #{Standby => #{at => Now, retained => Retained,
+                                                  rows => list_unprotected(Standby, Queues, Depths)}
+                                     || Standby <- Standbys}),
+            State#{queues := Queues};
         {error, Reason} ->
             warren_agent_log:failure(?MODULE, list, "the queues could not be listed: ~ts",
                                      [warren_agent_reasons:describe(Reason)]),
             State
     end.
 
--spec count_unprotected([{queue(), warren_agent_coverage:decision()}], #{queue() => non_neg_integer()},
-                        #{subject() => map()}, integer()) -> map().
-count_unprotected(Decisions, Depths, Scans, Now) ->
-    Rows = [case {Decision, Depths} of
-                {{none, Reason}, #{Queue := Depth}} -> build_row(Queue, Reason, Depth, 0);
-                {{none, Reason}, _} -> build_row(Queue, Reason, 0, null);
-                {{exchanges, Exchanges}, _} ->
-                    case Scans of
-                        #{{Queue, Exchanges} := #{cursor := #{bypassed := Count, unexamined := Left}}} ->
-                            build_row(Queue, bypassed, Count, Left);
-                        _ -> build_row(Queue, bypassed, 0, maps:get(Queue, Depths, null))
-                    end
-            end || {Queue, Decision} <- Decisions, Decision =/= ignored],
-    {Carried, Others} =
-        lists:partition(fun(#{reason := Reason, messages := Count, unexamined := Left}) ->
-                                {Reason, Count, Left} =:= {bypassed, 0, 0}
-                        end, Rows),
-    #{at => lists:min([Now | [At || _ := #{at := At} <- Scans]]), rows => Others,
-      carried => lists:sort([{Vhost, Name} || #{vhost := Vhost, queue := Name} <- Carried])}.
-
--spec build_row(queue(), warren_agent_coverage:reason(), non_neg_integer(), non_neg_integer() | null) ->
-          warren_agent_inventory_summary:row().
-build_row({Vhost, Name}, Reason, Messages, Unexamined) ->
-    #{vhost => Vhost, queue => Name, reason => Reason, messages => Messages, unexamined => Unexamined}.
+-spec list_unprotected(binary(), described(), #{queue() => non_neg_integer()}) ->
+          [warren_agent_inventory_summary:row()].
+list_unprotected(Standby, Queues, Depths) ->
+    Config = warren_agent_config:current(),
+    [#{vhost => Vhost, queue => Name, reason => Reason, messages => maps:get(Queue, Depths, 0),
+       unexamined => if is_map_key(Queue, Depths) -> 0; true -> null end}
+     || {Vhost, Name} = Queue := {Kind, _} <- Queues,
+        Reason <- [warren_agent_coverage:decide_coverage(Queue, Kind, Standby, Config)], Reason =/= ignored].
 
 %% Applications' queues of all vhosts. Only new ones are looked up.
 -spec list_queues(broker(), described()) -> warren_agent_broker:answer(described()).

@@ -5,7 +5,7 @@
 
 -export_type([row/0, summary/0]).
 
-%% messages: that would not be carried; unexamined: of which that is not known; null if not even their number.
+%% messages: that would not be carried; unexamined: null if the queue does not tell their number; else 0.
 -type row() :: #{vhost := binary(), queue := binary(), reason := warren_agent_coverage:reason(),
                  messages := non_neg_integer(), unexamined := non_neg_integer() | null}.
 %% at: when the oldest count was taken; more: sums of the queues that are not named; retained: MQTT's
@@ -54,13 +54,11 @@ sum_column(Key, Rows) ->
         false -> lists:sum(Numbers)
     end.
 
-%% Messages that would not be carried, by reason, and those that were not examined.
--spec totals_by_reason([row()]) -> #{warren_agent_coverage:reason() | unexamined => non_neg_integer()}.
+%% Messages that would not be carried, by reason.
+-spec totals_by_reason([row()]) -> #{warren_agent_coverage:reason() => non_neg_integer()}.
 totals_by_reason(Rows) ->
-    Reasons = [left_out, stream, classic, undeclared, unrouted, expires, bypassed],
-    Totals = #{Reason => lists:sum([Count || #{reason := Its, messages := Count} <- Rows, Its =:= Reason])
-               || Reason <- Reasons},
-    Totals#{unexamined => lists:sum([Count || #{unexamined := Count} <- Rows, is_integer(Count)])}.
+    #{Reason => lists:sum([Count || #{reason := Its, messages := Count} <- Rows, Its =:= Reason])
+      || Reason <- [left_out, classic, unreplicated]}.
 
 %% A summary that another region sent. Reasons stay text: a later release may have more.
 -spec decode(term()) -> {ok, summary()} | error.

@@ -4,7 +4,7 @@
 
 -export([decode/1, encode/1, decode_request/1, record_role/3, is_running/1]).
 
--export_type([journal/0, promotion/0, request/0, watermarks/0]).
+-export_type([journal/0, promotion/0, request/0]).
 
 %% role: the last one that was journaled; promotions: oldest first. prepared: in a primary, the last epoch
 %% whose offsets its streams are known to have (warren_agent_streams).
@@ -12,30 +12,26 @@
                      prepared => integer()}.
 %% Region `to` takes over the traffic of region `from`. Times are milliseconds since 1970.
 %%
-%% id: also of its replays; kind: planned or failover; asked: the kind that a command requested.
+%% kind: planned or failover; asked: the kind that a command requested.
 %% state: waiting, replaying, done or cancelled; or observed, if another region does the work.
 %% boot: of the brokers when it began; closed: when `from` reported that it was closed, by its own clock.
-%% noticed: when that report arrived. method: `replica` if it restores a replica instead of replaying copies;
+%% noticed: when that report arrived. method: `replica` if it restores a replica;
 %% restored_before: the plugin's count of restored messages when it began.
 %% dropped: by region, the plugin's count of dropped messages when it began; once it is done, at its end.
-%% marks: by replayed region, the watermarks that the replay started from.
-%% clock: the end of the replay, by the clock of `to`; lacking: why messages may be missing.
+%% marks: has a key for each region whose messages are delivered; lacking: why messages may be missing.
 %% votes: the voters that elected `to`, if no person did; lag_ms: of its replica then.
 %% synchronous: with such queues, whether all that they had confirmed is proven to be restored.
 -type promotion() :: #{id := binary(), epoch := non_neg_integer(), from := binary(), to := binary(),
                        kind := binary(), state := binary(), began := integer(), atom() => term()}.
-%% Watermarks by "vhost/queue".
--type watermarks() :: #{binary() => integer()}.
 -type request() :: #{id := binary(), epoch := non_neg_integer(), from := binary(), kind := binary(),
-                     margin_ms := non_neg_integer(), order => true, votes => [binary()],
-                     lag_ms => non_neg_integer()}.
+                     order => true, votes => [binary()], lag_ms => non_neg_integer()}.
 
+%% Stored promotions that replayed standby copies also have margin_ms, clock, and watermarks under marks.
 -define(KEYS, [id, epoch, from, to, kind, asked, state, began, boot, closed, margin_ms, marks, ordered,
                delivered, lacking, clock, ended, noticed, method, restored_before, dropped, votes, lag_ms,
                synchronous]).
-%% Promotions that are kept, and how many of the newest keep their watermarks.
+%% Promotions that are kept.
 -define(MAX_PROMOTIONS, 30).
--define(WITH_WATERMARKS, 4).
 
 %% An error for a journal of another version, which must not be replaced.
 -spec decode(term()) -> {ok, journal()} | {error, term()}.
@@ -60,28 +56,17 @@ encode(#{role := {_, _} = Role, promotions := _} = Journal) ->
     iolist_to_binary(warren_agent_text:encode_json(Fields)).
 
 -spec trim([promotion()]) -> [promotion()].
-trim(Promotions) ->
-    Newest = lists:sublist(lists:reverse(Promotions), ?MAX_PROMOTIONS),
-    lists:reverse([case Number =< ?WITH_WATERMARKS orelse is_running(Promotion) of
-                       true -> Promotion;
-                       false -> drop_watermarks(Promotion)
-                   end || {Number, Promotion} <- lists:enumerate(Newest)]).
-
--spec drop_watermarks(promotion()) -> promotion().
-drop_watermarks(#{marks := Watermarks} = Promotion) ->
-    Promotion#{marks := #{Source => #{} || Source := _ <- Watermarks}};
-drop_watermarks(Promotion) -> Promotion.
+trim(Promotions) -> lists:nthtail(max(0, length(Promotions) - ?MAX_PROMOTIONS), Promotions).
 
 %% none: there is no request, or one of another version.
 -spec decode_request(term()) -> none | request().
 decode_request(Text) ->
     case warren_agent_parameter:decode_json(Text) of
-        #{<<"v">> := 1, <<"id">> := Id, <<"epoch">> := Epoch, <<"from">> := From, <<"kind">> := Kind,
-          <<"margin_ms">> := Margin} = Json
-          when is_binary(Id), is_binary(From), is_integer(Margin), Margin >= 0 ->
+        #{<<"v">> := 1, <<"id">> := Id, <<"epoch">> := Epoch, <<"from">> := From, <<"kind">> := Kind}
+            = Json when is_binary(Id), is_binary(From) ->
             Order = #{order => true || #{<<"order">> := true} <- [Json]},
             (maps:merge(Order, maps:with([votes, lag_ms], take_keys(Json))))
-                #{id => Id, epoch => Epoch, from => From, kind => Kind, margin_ms => Margin};
+                #{id => Id, epoch => Epoch, from => From, kind => Kind};
         _ -> none
     end.
 
@@ -125,14 +110,12 @@ new_promotion(Epoch, {How, From, To}, #{region := Region, now := Now, boot := Bo
         _ when How =:= handback -> New;
         _ when To =/= Region ->
             Lost = From =/= Region andalso not warren_agent_takeover:is_heard(From, View),
-            New#{kind := if Lost -> <<"failover">>; true -> <<"planned">> end,
-                 marks => #{From => warren_agent_copies:last_watermarks(From, View)}};
+            New#{kind := if Lost -> <<"failover">>; true -> <<"planned">> end};
         %% The command asked all regions who is primary, which this one may have missed.
-        #{request := #{epoch := Epoch, id := Id, from := Named, kind := Kind, margin_ms := Margin}
-              = Request} ->
+        #{request := #{epoch := Epoch, id := Id, from := Named, kind := Kind} = Request} ->
             (maps:merge(New, maps:with([votes, lag_ms], Request)))
                 #{id := Id, from := if How =:= primary -> Named; true -> From end, kind := Kind,
-                  state := <<"waiting">>, boot => Boot, asked => Kind, margin_ms => Margin};
+                  state := <<"waiting">>, boot => Boot, asked => Kind};
         _ -> New#{state := <<"waiting">>, boot => Boot}
     end.
 

@@ -9,9 +9,8 @@
 -type labels() :: [{atom(), atom() | binary()}].
 -type family() :: {binary(), gauge | counter, binary(), [{labels(), number()}]}.
 
--define(COPY_LABELS, [link, source, vhost, exchange]).
 %% Values of the label `part` that do not follow from their modules' names.
--define(PARTS, #{"config" => "orders", "completeness" => "copies", "heartbeat_consumer" => "beats_in",
+-define(PARTS, #{"config" => "orders", "heartbeat_consumer" => "beats_in",
                  "heartbeat_publisher" => "beats_out", "link_bindings" => "feeds",
                  "primary_endpoint" => "entry", "publish_counter" => "intake", "quorum_members" => "members",
                  "role_sync" => "role_beats", "watermark_poller" => "marks"}).
@@ -25,9 +24,8 @@ render(Report) ->
     [format_family(Family) || {_, _, _, [_ | _]} = Family <- Families].
 
 -spec measurement_families(warren_agent_report:report()) -> [family()].
-measurement_families(#{links := Links, queues := Queues, marks := Watermarks, copies := Copies,
-                       peers := Peers,
-                       clocks := Clocks, sizes := Sizes, members := Members, feeds := Feeds} = Report) ->
+measurement_families(#{links := Links, queues := Queues, peers := Peers, clocks := Clocks,
+                       members := Members, feeds := Feeds} = Report) ->
     [{<<"warren_link_lag_seconds">>, gauge,
       <<"How far a link is behind: by heartbeat end to end, by backlog the age of the oldest message "
         "that waits for it.">>,
@@ -43,19 +41,6 @@ measurement_families(#{links := Links, queues := Queues, marks := Watermarks, co
      {<<"warren_queue_members_running">>, gauge,
       <<"Members of a quorum queue whose processes run.">>,
       [{[{vhost, V}, {queue, Q}], Count} || {V, Q} := Count <- maps:iterator(Members, ordered)]},
-     {<<"warren_mark_age_seconds">>, gauge,
-      <<"Time since the watermark of another region's queue was sent: how stale it is.">>,
-      [{pick_labels([source, vhost, queue], Watermark), Age / 1000}
-       || #{age := Age} = Watermark <- Watermarks]},
-     {<<"warren_copy_complete">>, gauge,
-      <<"Whether a standby copy holds all that a failover would deliver again.">>,
-      [{pick_labels(?COPY_LABELS, Copy), to_number(Complete)}
-       || #{complete := Complete} = Copy <- Copies, is_boolean(Complete)]},
-     {<<"warren_copy_bytes">>, gauge, <<"Bytes that a standby copy takes on each broker.">>,
-      [{pick_labels(?COPY_LABELS, Size), Bytes} || #{bytes := Bytes} = Size <- Sizes]},
-     {<<"warren_copy_max_bytes">>, gauge,
-      <<"Bytes that it may take there at most: its bound, and a segment.">>,
-      [{pick_labels(?COPY_LABELS, Size), Most} || #{most := Most} = Size <- Sizes]},
      {<<"warren_unprotected_messages">>, gauge,
       <<"Messages of this region that a failover to a standby would not carry, by reason.">>,
       [{[{standby, Standby}, {reason, Reason}], Count}

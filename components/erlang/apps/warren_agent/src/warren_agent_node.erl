@@ -114,11 +114,10 @@ ask_agents(Broker, Nodes) ->
       || {Node, Answer} <- lists:zip(Nodes, warren_agent_broker:run_parallel(lists:map(Ask, Nodes)))}.
 
 %% Returns the agent that has been active longest; if there is none, the first one that is ready. While this
-%% agent is patient, it takes a silent agent for the active one. An agent before 0.6.0 never gives way, and so
-%% counts as the senior. Pure.
+%% agent is patient, it takes a silent agent for the active one. Pure.
 -spec elect_active(agents(), IsPatient :: boolean()) -> node() | none.
 elect_active(Agents, IsPatient) ->
-    Active = [{maps:get(since, Status, 0), Agent} || Agent := #{active := true} = Status <- Agents],
+    Active = [{Since, Agent} || Agent := #{active := true, since := Since} <- Agents],
     Silent = [Agent || IsPatient, Agent := silent <- Agents],
     Ready = [Agent || Agent := #{running := Running} <- Agents, Node <- Running, agent_node(Node) =:= Agent],
     hd([Agent || {_, Agent} <- lists:sort(Active)] ++ lists:sort(Silent) ++ lists:sort(Ready) ++ [none]).

@@ -18,12 +18,13 @@ start(_) -> warren_agent_channels:new(?MODULE).
 -spec tick(channels(), warren_agent_worker:context()) -> channels().
 tick(Channels, #{broker := Broker, clock := Clock}) ->
     case {warren_agent_fence:status(), warren_agent_config:fence_config()} of
-        {#{open := true}, #{probe := Probe} = Fence} ->
-            Probes = [Probe | [Next || #{next_probe := Next} <- [Fence]]],
+        {#{open := true}, #{probe := Probe}} ->
             %% The probe's own client gets past a watchdog whose lease has ended.
             {Result, Open} = case warren_agent_watchdog:is_refusing(Broker) of
                                  true -> {{error, closed}, Channels};
-                                 false -> try_probes(Probes, Broker, Channels)
+                                 false ->
+                                     publish_probe(Probe, Broker,
+                                                   warren_agent_channels:clear_backoff(Probe, Channels))
                              end,
             warren_agent_cache:put(probe, record_result(Result, last_result(), Clock())),
             Open;
@@ -37,14 +38,6 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
 record_result(ok, _, Now) -> #{result => ok, confirmed => Now};
 record_result({error, Reason} = Result, #{} = Last, _) when Reason =/= closed -> Last#{result := Result};
 record_result(Result, _, _) -> #{result => Result}.
-
--spec try_probes([warren_agent_config:queue(), ...], warren_agent_broker:broker(), channels()) ->
-          {ok | {error, term()}, channels()}.
-try_probes([Probe | Rest], Broker, Channels) ->
-    case publish_probe(Probe, Broker, warren_agent_channels:clear_backoff(Probe, Channels)) of
-        {{error, _}, Open} when Rest =/= [] -> try_probes(Rest, Broker, Open);
-        Result -> Result
-    end.
 
 -spec publish_probe(warren_agent_config:queue(), warren_agent_broker:broker(), channels()) ->
           {ok | {error, term()}, channels()}.

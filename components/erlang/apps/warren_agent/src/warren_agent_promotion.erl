@@ -6,7 +6,7 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, promotions/0, journal/0, last_replay/0, hold_for_restore/4]).
+-export([start/1, tick/2, promotions/0, journal/0, hold_for_restore/4]).
 
 -import(warren_agent_broker, [unwrap/1]).
 
@@ -115,10 +115,6 @@ read_replica_request(Broker) ->
         {ok, warren_agent_journal:decode_request(Text)}
     end.
 
-%% The epoch of this region's last promotion and the end of its replay, for other regions.
--spec last_replay() -> #{replayed => #{epoch := non_neg_integer(), clock := integer()}}.
-last_replay() -> warren_agent_cache:get(last_replay, #{}).
-
 -spec load_journal(state(), broker()) -> journal().
 load_journal(#{journal := Journal}, _) -> Journal;
 load_journal(_, Broker) ->
@@ -135,15 +131,11 @@ update_journal(#{role := Last, promotions := Before} = Journal, #{role := Role, 
         if Busy -> advance_all(Journal, Status, collect_view(Status, Times, Broker), Broker);
            true -> Journal
         end,
-    Messages = warren_agent_role_sync:last_messages(),
     Voter = warren_agent_voter:last_report(),
-    Noted = [record_votes(record_replay_end(Promotion, Messages), Voter) || Promotion <- Promotions],
+    Noted = [record_votes(Promotion, Voter) || Promotion <- Promotions],
     Next = record_streams(Status, Journal, Advanced#{promotions := Noted}),
     _ = Next =:= Journal orelse write_parameter(Broker, ?JOURNAL, warren_agent_journal:encode(Next)),
     publish_journal(Next),
-    warren_agent_cache:put(last_replay,
-                           #{replayed => #{epoch => Epoch, clock => Clock}
-                             || #{state := <<"done">>, epoch := Epoch, clock := Clock} <- Promotions}),
     Next.
 
 -spec record_streams(map(), Before :: journal(), journal()) -> journal().
@@ -169,23 +161,17 @@ publish_journal(Journal) ->
 collect_view(#{role := Role, region := Region, boot := Boot}, #{now := Now, since := Since}, Broker) ->
     Config = warren_agent_config:current(),
     #{replicas := Replicas} = warren_agent_replication:last_report(),
-    #{region => Region, boot => Boot, now => Now, since => Since, config => Config,
+    #{region => Region, boot => Boot, now => Now, since => Since,
       replicas => warren_agent_handover:select_replicas(Config, Replicas),
-      found => warren_agent_cache:entries_of_kinds([beat, told, first]),
+      found => warren_agent_cache:entries_of_kind(told),
       lost => unwrap(warren_agent_broker_store:read_lost_regions(Broker, Role)),
       request => warren_agent_journal:decode_request(read_parameter(Broker, ?REQUEST))}.
 
 -spec advance_all(journal(), map(), warren_agent_takeover:view(), broker()) -> journal().
-advance_all(Journal, #{role := {_, Whose} = Role} = Status, View, Broker) ->
+advance_all(Journal, #{role := Role} = Status, View, Broker) ->
     #{promotions := Promotions} = Recorded = warren_agent_journal:record_role(Role, View, Journal),
     vouch_for_boot(Promotions, Status, View, Broker),
-    {Advanced, _} =
-        lists:mapfoldl(fun(Promotion, Previous) ->
-                               %% With active-active, each region's messages have a promotion of their own.
-                               {advance(Promotion, Previous, View, Broker),
-                                if is_binary(Whose) -> Promotion; true -> none end}
-                       end, none, Promotions),
-    Recorded#{promotions := Advanced}.
+    Recorded#{promotions := [warren_agent_takeover:advance(Promotion, View) || Promotion <- Promotions]}.
 
 %% Whoever names the old primary as lost confirms that it serves nobody. So the region opens without a
 %% majority, but only in the run of its brokers in which it was promoted.
@@ -196,29 +182,6 @@ vouch_for_boot(Promotions, #{settled := false, role := {Epoch, _}, boot := Boot}
             lists:member(From, Lost)],
     ok;
 vouch_for_boot(_, _, _, _) -> ok.
-
--spec advance(promotion(), none | promotion(), warren_agent_takeover:view(), broker()) -> promotion().
-advance(#{state := <<"waiting">>} = Waiting, Previous, View, Broker) ->
-    {Promotion, Orders} = warren_agent_takeover:advance(Waiting, Previous, View),
-    warren_agent_copies:order_replays(Orders, Broker),
-    Promotion;
-advance(#{state := <<"replaying">>, method := <<"replica">>, from := From} = Promotion, _,
-        #{now := Now, replicas := Replicas, config := Config}, _) ->
-    %% While the plugin does not answer, a replica beside copies is not among those that are used.
-    Unknown = case Config of #{replication := _} -> #{From => unknown}; _ -> #{} end,
-    warren_agent_handover:finish_restore(Promotion, maps:merge(Unknown, Replicas), Now);
-advance(#{state := <<"replaying">>} = Promotion, _, #{now := Now}, Broker) ->
-    warren_agent_copies:finish_replay(Promotion, Now, Broker);
-advance(Promotion, _, _, _) -> Promotion.
-
-%% The promoted region reports when its replay ended.
--spec record_replay_end(promotion(), #{binary() => map()}) -> promotion().
-record_replay_end(#{state := <<"observed">>, epoch := Epoch, to := To} = Promotion, Messages) ->
-    case Messages of
-        #{To := #{replayed := #{epoch := Epoch, clock := Clock}}} -> Promotion#{clock => Clock};
-        _ -> Promotion
-    end;
-record_replay_end(Promotion, _) -> Promotion.
 
 %% The other voters learn of an election a moment after its role. Their journals answer if the winner is lost.
 -spec record_votes(promotion(), Voter :: none | map()) -> promotion().

@@ -14,7 +14,7 @@
 collect(Name, Now) ->
     %% A page has lines for each queue.
     warren_agent_worker:limit_heap(),
-    Cached = warren_agent_cache:entries_of_kinds([watermark, beat, told, listening, first]),
+    Cached = warren_agent_cache:entries_of_kinds([watermark, beat, told, listening]),
     Config = warren_agent_config:current(),
     Built = build(Config, warren_agent_node:status(), Cached, Now),
     (add_replicas(Built, Config, warren_agent_replication:last_report(), Cached))
@@ -22,7 +22,6 @@ collect(Name, Now) ->
           placement => #{machine => read_variable("WARDEN_MACHINE"), zone => read_variable("WARDEN_ZONE")},
           %% Every agent reports those of its own broker.
           certificates => warren_agent_cache:get({measured, warren_agent_certificates}, []),
-          sizes => warren_agent_copies:list_sizes(),
           members => warren_agent_worker:last_measurement(warren_agent_quorum_members, #{}),
           dead_letters => warren_agent_worker:last_measurement(warren_agent_dead_letters, []),
           client_queues => warren_agent_worker:last_measurement(warren_agent_client_queues, #{}),
@@ -51,19 +50,16 @@ read_variable(Name) -> list_to_binary(os:getenv(Name, "")).
 %% Cached: the cache's entries. Pure.
 -spec build(warren_agent_config:config(), warren_agent_node:status(), map(), integer()) -> report().
 build(#{region := Region}, #{active := false} = Node, _, Now) ->
-    #{region => Region, now => Now, node => Node, links => [], queues => [], marks => [], copies => [],
+    #{region => Region, now => Now, node => Node, links => [], queues => [],
       peers => #{}, clocks => #{}, last_clocks => #{}, told => #{}};
 build(#{region := Region} = Config, Node, Cached, Now) ->
-    Copies = warren_agent_copies:describe(Config, Cached, Now),
-    Copies#{
-      region => Region, now => Now, node => Node,
+    #{region => Region, now => Now, node => Node,
       links => warren_agent_lag:link_lags(Config, Cached, Now),
       queues => queue_rows(Cached, Now),
       peers => warren_agent_lag:peer_liveness(Config, Cached, Now),
       clocks => warren_agent_clock_skew:recent_skews(Cached, Now),
       last_clocks => warren_agent_clock_skew:last_skews(Cached),
-      %% When each region sent its last role, by its own clock: compared with the last heartbeat that came
-      %% through a copy, it says how far the copy was behind.
+      %% When each region sent its last role, by its own clock.
       told => #{Source => Time || {told, Source} := #{time := Time} <- Cached}}.
 
 %% Adds what the plugin reports, in a region that replicates queues. Pure.
@@ -90,14 +86,12 @@ queue_rows(Cached, Now) ->
         is_integer(Time)].
 
 %% The page /state: JSON. Durations are in seconds, times in milliseconds since 1970. `warren status` ignores
-%% `warden` (the agent's name), `connected`, `sizes` and `feeds`, which are for people. The keys `mark` and
-%% `marks` hold watermarks.
+%% `warden` (the agent's name), `connected` and `feeds`, which are for people. The key `mark` holds a watermark.
 -spec render_state(report()) -> iodata().
-render_state(#{node := Node, name := Name, links := Links, queues := Queues, marks := Watermarks,
-               copies := Copies, last_clocks := Clocks, fence := Fence, fence_failure := Failure,
-               inventory := Inventory} = Report) ->
+render_state(#{node := Node, name := Name, links := Links, queues := Queues, last_clocks := Clocks,
+               fence := Fence, fence_failure := Failure, inventory := Inventory} = Report) ->
     #{active := Active, active_node := Measuring, connected := Connected} = Node,
-    Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories, revision,
+    Keys = [region, now, peers, feeds, told, promotions, replication, inventories, revision,
             invalid_names | [automatic || #{automatic := #{}} <- [Report]]],
     warren_agent_text:encode_json(
       (maps:with(Keys, Report))
@@ -106,22 +100,15 @@ render_state(#{node := Node, name := Name, links := Links, queues := Queues, mar
             links => [(maps:remove(milliseconds, Link))#{lag_seconds => Lag / 1000}
                       || #{milliseconds := Lag} = Link <- Links],
             queues => [convert_age(Queue) || Queue <- Queues],
-            marks => [convert_age(Watermark) || Watermark <- Watermarks],
-            copies => [Copy#{complete := null_if(unknown, Complete)}
-                       || #{complete := Complete} = Copy <- Copies],
             clocks => #{Peer => Ahead / 1000 || Peer := Ahead <- Clocks},
             inventory => #{Standby => describe_inventory(Counted) || Standby := Counted <- Inventory},
-            role => describe_role(Fence), fence_failure => null_if(none, Failure)}).
+            role => describe_role(Fence),
+            fence_failure => if Failure =:= none -> null; true -> Failure end}).
 
 -spec describe_inventory(map()) -> map().
-describe_inventory(#{at := At, rows := Rows, carried := Carried} = Counted) ->
+describe_inventory(#{at := At, rows := Rows} = Counted) ->
     Summary = warren_agent_inventory_summary:summarize(At, Rows, ?MAX_NAMED),
-    (warren_agent_inventory_summary:add_retained(Counted, Summary))
-        #{carried => [[Vhost, Queue] || {Vhost, Queue} <- Carried]}.
-
--spec null_if(atom(), Value) -> null | Value.
-null_if(Unknown, Unknown) -> null;
-null_if(_, Value) -> Value.
+    warren_agent_inventory_summary:add_retained(Counted, Summary).
 
 %% The role as on the pages; `null` without fencing, or if it is unknown. `why` is for people only.
 %% declared_epoch: as of the stack's last `up`.

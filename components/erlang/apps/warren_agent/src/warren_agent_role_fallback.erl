@@ -87,7 +87,7 @@ fetch_messages(Broker, Vhost, Shovel) ->
 consume_queue(Broker, Connection, Queue) ->
     maybe
         {ok, Channel} ?= warren_agent_amqp:open_channel(Broker, Connection),
-        {ok, _} ?= warren_agent_amqp:consume(Broker, Channel, {Queue, <<>>}, 1, []),
+        {ok, _} ?= warren_agent_amqp:consume(Broker, Channel, {Queue, <<>>}, 1),
         forward_messages(Broker, Channel)
     else
         {error, _} -> ok

@@ -8,13 +8,11 @@
 %% time: milliseconds since 1970, by the sender's clock; open: whether applications can reach the sender's
 %% brokers; boot: of its brokers (warren_agent_role:memory()); heard: the boots of other regions that it heard
 %% last. A region that finds its own boot there knows that the message was sent after its brokers had started.
-%% replayed: the epoch of the sender's last promotion, and when its replay ended.
 %% inventory: by standby, what a failover to it would not carry.
 %% voter: with dr.automatic, the sender's part in it.
 %% sequence: names one run of the sending agent, and a number that grows with each of its messages.
 -type message() :: #{source := binary(), time := integer(), role := warren_agent_role:role(),
                      open := boolean(), boot := binary(), heard := #{binary() => binary()},
-                     replayed => #{epoch := non_neg_integer(), clock := integer()},
                      inventory => #{binary() => warren_agent_inventory_summary:summary()},
                      voter => warren_agent_ballot:statement(),
                      sequence => #{sender := binary(), number := integer()}}.
@@ -57,9 +55,6 @@ from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time, <<"open">>
             <<"heard">> := Heard} = Json)
   when is_binary(Source), is_integer(Time), is_boolean(Open), is_binary(Boot), is_map(Heard) ->
     {_, _} = Role = warren_agent_role:from_fields(Json),
-    Replayed = #{replayed => #{epoch => Epoch, clock => Clock}
-                 || #{<<"replayed">> := #{<<"epoch">> := Epoch, <<"clock">> := Clock}} <- [Json],
-                    is_integer(Epoch), is_integer(Clock)},
     Inventory = #{inventory => #{Standby => Summary
                                  || Standby := Sent <- All,
                                     {ok, Summary} <- [warren_agent_inventory_summary:decode(Sent)]}
@@ -68,6 +63,6 @@ from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time, <<"open">>
     Sequence = #{sequence => #{sender => Sender, number => Number}
                  || #{<<"sequence">> := #{<<"sender">> := Sender, <<"number">> := Number}} <- [Json],
                     is_binary(Sender), is_integer(Number)},
-    Optional = lists:foldl(fun maps:merge/2, Sequence, [Replayed, Inventory, Voter]),
+    Optional = lists:foldl(fun maps:merge/2, Sequence, [Inventory, Voter]),
     Optional#{source => Source, time => Time, role => Role, open => Open, boot => Boot,
               heard => #{Region => PeerBoot || Region := PeerBoot <- Heard, is_binary(PeerBoot)}}.

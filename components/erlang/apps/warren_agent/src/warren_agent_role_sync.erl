@@ -64,7 +64,7 @@ build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region :
     Sequence = #{sender => warren_agent_cache:get(role_sender, <<>>),
                  number => erlang:unique_integer([monotonic, positive])},
     warren_agent_role_message:encode_within(
-      (maps:merge(maps:merge(warren_agent_promotion:last_replay(), Inventory), Voter))
+      (maps:merge(Inventory, Voter))
           #{source => Region, time => Now, role => Role, open => Open, boot => Boot,
             sequence => Sequence,
             heard => #{Source => PeerBoot
@@ -84,7 +84,7 @@ read_size_limit(Broker) ->
 send_or_consume({in, Vhost, Queue} = RoleQueue, _, Broker, Channels) ->
     %% Without a pause after a failure: a region whose brokers restarted waits for other roles to open.
     Rested = warren_agent_channels:clear_backoff(RoleQueue, Channels),
-    element(2, warren_agent_channels:consume(RoleQueue, {Vhost, Queue}, none, Broker, Rested));
+    warren_agent_channels:consume(RoleQueue, {Vhost, Queue}, Broker, Rested);
 send_or_consume(_, none, _, Channels) -> Channels;
 send_or_consume({out, Vhost, Queue} = RoleQueue, Message, Broker, Channels) ->
     %% Nor here: a pause would take half of a lease.

@@ -45,8 +45,8 @@ has_rival(#{region := Region, members := Members, peers := Peers}, From) ->
     Heard = [Name || Name := #{heard := true} <- Peers],
     lists:any(fun(Member) -> Member < Region end, Members -- [From | Heard]).
 
-%% A standby follows the offsets of its role's epoch. An agent of 0.10.0 or earlier records nothing, and may
-%% have left a promotion unfinished.
+%% A standby follows the offsets of its role's epoch. A stored journal may lack `prepared`, and have an
+%% unfinished promotion.
 -spec find_prepared(journal()) -> integer().
 find_prepared(#{prepared := Epoch}) -> Epoch;
 find_prepared(#{role := {Epoch, _}} = Journal) ->
@@ -78,11 +78,10 @@ awaits_streams({Epoch, Primary} = Role, {Journal, Boot}, Now) when is_binary(Pri
     Waits;
 awaits_streams(_, _, _) -> false.
 
-%% A plugin of 0.9.0 or earlier reports no streams, and prepares none. An agent that has just taken over has
-%% no report yet.
+%% An agent that has just taken over has no report yet.
 -spec may_have_streams(report()) -> boolean().
 may_have_streams(#{streams := Streams}) -> maps:get(count, Streams, unknown) =/= 0;
-may_have_streams(Report) -> not is_map_key(unreleased, Report).
+may_have_streams(_) -> true.
 
 %% Asks the plugin to prepare the streams of a region that could open, or is open. Sooner, the old primary of
 %% a switchover would not have closed yet. `from` is the region itself if the journal has no predecessor.

@@ -32,12 +32,11 @@ note_healthy(Now, Evidence) -> Evidence#{healthy_at := Now}.
 -spec note_return(integer(), evidence()) -> evidence().
 note_return(Now, Evidence) -> Evidence#{healthy_at := Now, confirmed_at := Now, open_at := Now}.
 
-%% Notes what the primary says of itself. An agent before 0.6.0 says nothing of stalls. A primary that
-%% can't store its ballot says only whether it is open.
+%% Notes what the primary says of itself. One that can't store its ballot says only whether it is open.
 -spec note_condition(Statement :: map(), integer(), evidence()) -> evidence().
 note_condition(Statement, Now, Evidence) ->
     IsOpen = maps:get(open, Statement, true),
-    IsStalled = maps:get(stalled, Statement, not (IsOpen orelse is_map_key(epoch, Statement))),
+    IsStalled = maps:get(stalled, Statement, not IsOpen),
     Facts = #{confirmed_at => not IsStalled, open_at => IsOpen orelse not IsStalled,
               alarm_at => maps:get(alarm, Statement, false)},
     maps:merge(Evidence, #{Key => Now || Key := true <- Facts}).

@@ -1,20 +1,18 @@
-%% When a promoted region starts to deliver the old primary's messages, and from where. Pure.
+%% When a promoted region starts to deliver the old primary's messages, and when it is done. Pure.
 %%
 %% If the old primary answers, the delivery waits until it has closed and all its messages are here.
 %% Otherwise it delivers what is here, and the rest arrives when that region is back.
 -module(warren_agent_takeover).
 
--export([advance/3, default_id/2, is_heard/2]).
+-export([advance/2, default_id/2, is_heard/2]).
 
--export_type([view/0, readiness/0]).
+-export_type([view/0]).
 
-%% What the agent knows. since: when it became the active one; found: the cache's entries of heartbeats, roles
-%% and streams' beginnings; lost: regions that the stack declares lost at the present role; replicas:
-%% those that take the place of a region's copies.
+%% What the agent knows. since: when it became the active one; found: the cache's entries of roles;
+%% lost: regions that the stack declares lost at the present role.
 -type view() :: #{region := binary(), now := integer(), since := integer(), boot := binary(),
-                  config := warren_agent_config:config(), found := map(), lost := [binary()],
-                  request := none | warren_agent_journal:request(),
-                  replicas => warren_agent_handover:replicas()}.
+                  found := map(), lost := [binary()], request := none | warren_agent_journal:request(),
+                  replicas := warren_agent_handover:replicas()}.
 -type promotion() :: warren_agent_journal:promotion().
 %% Whether this region has all messages that the old primary had when it closed.
 -type readiness() :: caught_up | behind | unknown.
@@ -30,16 +28,22 @@
 -spec default_id(non_neg_integer(), binary()) -> binary().
 default_id(Epoch, From) -> <<"epoch-", (integer_to_binary(Epoch))/binary, "-", From/binary>>.
 
-%% A waiting promotion, and the orders that it is ready for, by source. Previous: the one before it that
-%% changed the primary.
--spec advance(promotion(), none | promotion(), view()) -> {promotion(), Orders :: map()}.
-advance(Waiting, Previous, View) ->
+%% Returns a promotion after its next step, if it can take one.
+-spec advance(promotion(), view()) -> promotion().
+advance(#{state := <<"waiting">>} = Waiting, View) ->
     Promotion = record_close(Waiting, View),
     case decide_kind(Promotion, View) of
-        wait -> {Promotion, #{}};
-        planned -> begin_delivery(Promotion#{kind := <<"planned">>}, Previous, View);
-        failover -> begin_delivery(as_failover(Promotion), Previous, View)
-    end.
+        wait -> Promotion;
+        planned -> begin_delivery(Promotion#{kind := <<"planned">>}, View);
+        failover -> begin_delivery(as_failover(Promotion), View)
+    end;
+advance(#{state := <<"replaying">>, method := <<"replica">>} = Promotion,
+        #{now := Now, replicas := Replicas}) ->
+    warren_agent_handover:finish_restore(Promotion, Replicas, Now);
+%% A stored replay of standby copies has marks, and never counts as done.
+advance(#{state := <<"replaying">>, marks := Marks} = Promotion, #{now := Now}) when map_size(Marks) =:= 0 ->
+    Promotion#{state := <<"done">>, delivered => 0, ended => Now};
+advance(Promotion, _) -> Promotion.
 
 -spec record_close(promotion(), view()) -> promotion().
 record_close(#{closed := _} = Promotion, _) -> Promotion;
@@ -66,7 +70,7 @@ decide_kind(#{from := From, began := Began} = Promotion, #{now := Now, lost := L
         behind -> wait
     end.
 
-%% A planned change that is run again must not take this replay for its own.
+%% A planned change that is run again must not take this failover for its own.
 -spec as_failover(promotion()) -> promotion().
 as_failover(#{asked := <<"planned">>, epoch := Epoch, from := From} = Promotion) ->
     maps:remove(asked, Promotion#{id := default_id(Epoch, From), kind := <<"failover">>});
@@ -81,7 +85,8 @@ assess_source(#{from := From} = Promotion, View) ->
                 true -> caught_up;
                 false -> behind
             end;
-        _ -> warren_agent_copies:assess_source(Promotion, View)
+        _ when is_map_key(closed, Promotion) -> caught_up;
+        _ -> behind
     end.
 
 -spec is_heard(binary(), view()) -> boolean().
@@ -93,8 +98,10 @@ is_heard(Source, #{found := Cached} = View) ->
 silence_ms(Source, #{found := Cached, now := Now, since := Since}) ->
     Now - maps:get(arrived, maps:get({told, Source}, Cached, #{}), Since).
 
--spec begin_delivery(promotion(), none | promotion(), view()) -> {promotion(), Orders :: map()}.
-begin_delivery(#{from := From} = Promotion, _, #{now := Now, replicas := Replicas})
+-spec begin_delivery(promotion(), view()) -> promotion().
+begin_delivery(#{from := From} = Promotion, #{now := Now, replicas := Replicas})
   when is_map_key(From, Replicas) ->
-    {warren_agent_handover:begin_restore(Promotion, Replicas, Now), #{}};
-begin_delivery(Promotion, Previous, View) -> warren_agent_copies:plan_replays(Promotion, Previous, View).
+    warren_agent_handover:begin_restore(Promotion, Replicas, Now);
+begin_delivery(#{from := From} = Promotion, #{now := Now}) ->
+    Promotion#{state := <<"replaying">>, ordered => Now, marks => #{},
+               lacking => [<<"no messages of ", From/binary, " are replicated to this region">>]}.

@@ -139,6 +139,7 @@ carry_out({promote, #{epoch := Epoch, from := From, to := To, votes := Votes, la
         {Before, From} = Role when Before < Epoch ->
             warren_agent_log:info("elected to replace ~ts at epoch ~b by ~ts",
                                   [From, Epoch, lists:join(", ", Votes)]),
+            %% An agent of warren 0.11.0, which may take over, ignores a request without margin_ms.
             write_json(Broker, ?REQUEST,
                        #{v => 1, id => warren_agent_takeover:default_id(Epoch, From), epoch => Epoch,
                          from => From, kind => failover, margin_ms => 0, votes => Votes, lag_ms => Lag}),

@@ -86,7 +86,7 @@ note_grant(Ballot, #{arrivals := Arrivals, evidence := Evidence} = Memory,
     case {maps:get(grant, Ballot, none), maps:get(grant, Memory, unseen)} of
         {Same, Same} -> Memory;
         {#{holder := Primary, epoch := Epoch, clock := Clock, healthy := Healthy, ms := Length} = Grant, _} ->
-            %% Before 0.6.0 an open primary calls itself unhealthy in an alarm.
+            %% A primary that has opened on a person's word has no lease, and is not suspected for that.
             IsOpen = maps:get(open, maps:get(Primary, Peers, #{}), false),
             IsBack = Now - maps:get(granted_at, Memory, Now) >= Length,
             Memory#{grant => Grant, granted_at => Now,

@@ -5,7 +5,7 @@
 %% queue is a moment up to which all log entries are known to have been applied since.
 %%
 %% Messages that are published while a queue has no leader wait for one, and get their time when it takes
-%% them: later than their copies. So after a time without an answer, a watermark that falls into it is
+%% them: later than they were published. So after a time without an answer, a watermark that falls into it is
 %% reported as the last moment before.
 -module(warren_agent_watermark).
 
@@ -16,9 +16,8 @@
 %% of the agent that measures.
 %% seen: earlier polls, each with the last entry that the log had then; newest first.
 %% gap: the last time without an answer, and a moment more, as long as a watermark may fall into it.
-%% length: number of unacknowledged messages, which the poller adds for backups.
 -type watermark() :: #{time := integer() | none, empty := boolean(), oldest := integer(), at := integer(),
-                       seen := [{integer(), integer()}], gap := gap(), length => non_neg_integer()}.
+                       seen := [{integer(), integer()}], gap := gap()}.
 
 -type gap() :: {From :: integer(), Until :: integer()} | none.
 
@@ -30,8 +29,7 @@
 -define(STAMP_DELAY, 100).
 %% Polls that are remembered: five seconds' worth.
 -define(MAX_POLLS, 10).
-%% Milliseconds without an answer that matter. By default a replay starts this much before the watermark, so
-%% it includes messages that waited no longer.
+%% Milliseconds without an answer that matter.
 -define(MARGIN, 1500).
 %% Milliseconds after a new leader's election within which publishers have sent waiting messages again.
 -define(RESEND_TIME, 1000).

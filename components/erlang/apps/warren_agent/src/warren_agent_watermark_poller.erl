@@ -26,8 +26,6 @@ tick(State, #{broker := Broker, clock := Clock} = Context) ->
             _ = warren_agent_broker:run_parallel([fun() -> poll_node(Broker, Clock, Node, Queues) end
                                                   || Node := Queues <- group_by_leader(Servers, Broker)]),
             forget_removed_queues(Servers),
-            %% At once: the older a watermark, the more messages a replay delivers twice.
-            warren_agent_worker:wake(warren_agent_heartbeat_publisher),
             Next;
         false ->
             warren_agent_cache:delete([watermark]),
@@ -69,9 +67,8 @@ group_by_leader(Servers, Broker) ->
       [{Queue, case Leader of {_, _} -> Leader; _ -> Server end}
        || {{Queue, Server}, Leader} <- lists:zip(Queues, Leaders)]).
 
-%% A leader uses its node's clock, and heartbeats, in which a replay looks for a watermark's place, that of
-%% this agent. So watermarks are converted to this one. The duration of the request is in the difference too,
-%% which makes a watermark too early, never too late.
+%% A leader uses its node's clock, so watermarks are converted to that of this agent. The duration of the
+%% request is in the difference too, which makes a watermark too early, never too late.
 -spec poll_node(broker(), fun(() -> integer()), node(), [{queue(), {atom(), node()}}]) -> ok.
 poll_node(Broker, Clock, Node, Queues) ->
     Servers = [Server || {_, Server} <- Queues],
@@ -84,25 +81,12 @@ poll_node(Broker, Clock, Node, Queues) ->
         {ok, Answers} ?= query_oldest(Broker, Node, [Server || {_, Server, _} <- Leading]),
         lists:foreach(fun({{Queue, _, Log}, Answer}) ->
                               record_watermark(Queue, {Here, Asked}, Log, Answer)
-                      end, lists:zip(Leading, Answers)),
-        poll_lengths(Broker, Node, [{Queue, Server} || #{backup := true} <- [warren_agent_config:current()],
-                                                       {Queue, Server, _} <- Leading])
+                      end, lists:zip(Leading, Answers))
     else
         {error, Reason} ->
             warren_agent_log:failure(?MODULE, Node, "~ts did not tell its queues' oldest messages: ~ts",
                                      [Node, warren_agent_reasons:describe(Reason)])
     end.
-
-%% Records the numbers of unacknowledged messages, from which a restore estimates its duplicates.
--spec poll_lengths(broker(), node(), [{queue(), {atom(), node()}}]) -> ok.
-poll_lengths(Broker, Node, Queues) ->
-    Answer = warren_agent_broker:call_each_on(Broker, Node, {ra, member_overview},
-                                              [Server || {_, Server} <- Queues]),
-    _ = [warren_agent_cache:put({watermark, Queue}, Watermark#{length => Length})
-         || {ok, Overviews} <- [Answer],
-            {{Queue, _}, {ok, #{machine := #{num_messages := Length}}, _}} <- lists:zip(Queues, Overviews),
-            #{} = Watermark <- [warren_agent_cache:get({watermark, Queue}, none)]],
-    ok.
 
 %% All in one request; if one queue makes it fail, each by itself.
 -spec query_oldest(broker(), node(), [{atom(), node()}]) -> warren_agent_broker:answer([term()]).

@@ -25,4 +25,4 @@ a_connection_is_linked_test() ->
 
 failed_qos_prevents_the_subscription_test() ->
     Broker = warren_agent_fake:broker(#{{amqp_channel, call} => closing}),
-    ?assertEqual({error, closing}, warren_agent_amqp:subscribe(Broker, self(), <<"q">>, <<"t">>, none)).
+    ?assertEqual({error, closing}, warren_agent_amqp:consume(Broker, self(), {<<"q">>, <<"t">>}, 1)).

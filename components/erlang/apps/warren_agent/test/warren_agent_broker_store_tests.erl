@@ -42,7 +42,7 @@ a_role_is_raised_from_the_one_that_was_read_test() ->
 
 %% As the topology job imports it.
 declared_test_() ->
-    #{<<"global_parameters">> := [#{<<"value">> := Fence}]} =
+    #{<<"global_parameters">> := [#{<<"value">> := Fence} | _]} =
         json:decode(warren_agent_fake:document("definitions")),
     #{<<"users">> := Users} = Fence,
     Declared = fun(Broker) -> warren_agent_broker_store:read_declared(Broker) end,

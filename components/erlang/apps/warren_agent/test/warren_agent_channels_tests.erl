@@ -41,7 +41,7 @@ other_messages_change_nothing_test() ->
 failed_consume_starts_a_backoff_test() ->
     Broker = warren_agent_fake:amqp(#{{amqp_channel, call} => closing}),
     Consume =
-        fun(Channels) -> warren_agent_channels:consume({a}, {<<"v">>, <<"q">>}, none, Broker, Channels) end,
-    {none, Failed} = Consume(new()),
-    ?assertEqual({none, Failed}, Consume(Failed)),
+        fun(Channels) -> warren_agent_channels:consume({a}, {<<"v">>, <<"q">>}, Broker, Channels) end,
+    Failed = Consume(new()),
+    ?assertEqual({[], Failed}, {warren_agent_channels:open_purposes(Failed), Consume(Failed)}),
     ?assertEqual(1, warren_agent_cache:get({failures, test}, 0)).

@@ -35,7 +35,6 @@ lost_region_keeps_its_last_skew_test() ->
                                                                                        arrived => 1000}})).
 
 unrelated_cache_entries_are_ignored_test() ->
-    ?assertEqual(#{}, ahead(#{{first, {<<"shop">>, <<"one">>}} => #{time => 1, at => 2},
-                              {watermark, {<<"shop">>, <<"work">>}} =>
+    ?assertEqual(#{}, ahead(#{{watermark, {<<"shop">>, <<"work">>}} =>
                                   #{time => 1, at => 2, arrived => 99_000},
                               {listening, {<<"shop">>, <<"one">>}} => 1})).

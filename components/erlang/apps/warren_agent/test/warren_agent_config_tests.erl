@@ -6,26 +6,32 @@ text() -> warren_agent_fake:document("configuration-east").
 
 %% As Python writes it.
 a_configuration_is_read_test_() ->
-    #{links := [Link | _], fence := Fence} = Config = warren_agent_fake:config(east),
+    #{links := Links, fence := Fence} = Config = warren_agent_fake:config(east),
+    [Link] = [One || #{name := <<"east.west:shop">>} = One <- Links],
     Of = fun(Names) -> [{<<"shop">>, Name} || Name <- Names] end,
-    [Outbound, Holes] = [<<"warren.tee.west.orders">>, <<"warren.holes.west.orders">>],
+    Outbound = <<"federation: news -> warren-test-west">>,
     [?_assertMatch(#{region := <<"east">>, certificates := [#{name := <<"authority">>, file := _} | _]},
                    Config),
-     ?_assertEqual({Of([Outbound]), [{<<"shop">>, <<"orders">>, Outbound}]},
+     ?_assertEqual({Of([Outbound]),
+                    [{<<"shop">>, <<"warren.heartbeat">>, <<"federation: warren.heartbeat -> warren-test-west">>}]},
                    {maps:get(backlog, Link), maps:get(feeds, Link)}),
-     ?_assertEqual(Of([<<"orders.work">>, Holes, Outbound]), warren_agent_config:measured_queues(Config)),
-     ?_assertMatch([#{routing_key := Outbound}], warren_agent_config:outgoing_heartbeats(Config)),
-     ?_assertMatch([#{queue := <<"warren.copy.west.orders">>}],
-                   warren_agent_config:incoming_heartbeats(Config)),
-     ?_assertMatch([#{routes := [#{exchanges := [#{type := <<"topic">>}],
-                                   bindings := [#{routing_key := <<"#">>}]}]}],
-                   warren_agent_config:local_copies(Config)),
+     ?_assertEqual(Of([Outbound, <<"orders.work">>]), warren_agent_config:measured_queues(Config)),
+     ?_assertMatch([#{exchange := <<"warren.heartbeat">>}], warren_agent_config:outgoing_heartbeats(Config)),
+     ?_assertMatch([#{queue := <<"warren.heartbeats">>}], warren_agent_config:incoming_heartbeats(Config)),
+     ?_assertMatch(#{replication := #{sources := #{<<"west">> := _}, excluded := #{<<"shop">> := null}}},
+                   warren_agent_fake:replicating_config(east)),
      ?_assertEqual(#{region => <<"east">>, members => [<<"east">>, <<"west">>], without_quorum => closed,
                      port => 15_682,
                      ways => [{out, <<"warren.replication">>, <<"warren.role.to.west">>},
                               {in, <<"warren.replication">>, <<"warren.role.from.west">>}],
                      probe => {<<"warren.replication">>, <<"warren.primary">>},
                      exchanges => Of([<<"orders">>])}, Fence)].
+
+%% Code can arrive before its configuration.
+a_configuration_with_standby_copies_fences_and_reads_no_stream_test() ->
+    {ok, Config} = warren_agent_config:decode(warren_agent_fake:document("configuration-with-copies")),
+    ?assertEqual(map_get(fence, warren_agent_fake:config(west)), map_get(fence, Config)),
+    ?assertEqual([], map_get(beats, Config)).
 
 fencing_is_off_without_its_section_test() ->
     Without = maps:remove(<<"fence">>, json:decode(text())),
@@ -38,7 +44,7 @@ only_the_versions_1_and_2_are_read_test() ->
                      Json = (json:decode(text()))#{<<"v">> := Version},
                      warren_agent_config:decode(iolist_to_binary(json:encode(Json)))
              end,
-    ?assertEqual({ok, warren_agent_fake:config(east)}, Decode(2)),
+    ?assertEqual({ok, warren_agent_fake:replicating_config(east)}, Decode(2)),
     ?assertMatch({error, _}, Decode(3)).
 
 invalid_configuration_is_refused_test_() ->
@@ -78,7 +84,7 @@ files_of_other_owners_add_what_to_measure_test() ->
     Alone = warren_agent_config:tick(none, Context),
     #{queues := Queues} = Own = warren_agent_config:current(),
     Write("owner.1.json", json:encode(#{v => 1, region => east, queues => [#{vhost => team, queue => work}],
-                                        links => [], beats => [], copies => [], certificates => []})),
+                                        links => [], beats => [], certificates => []})),
     Write("owner.2.json", <<"{\"v\":2}">>),
     Added = warren_agent_config:tick(Alone, Context),
     ?assertEqual(Own#{queues := Queues ++ [{<<"team">>, <<"work">>}]}, warren_agent_config:current()),

@@ -1,8 +1,9 @@
 %% A broker that answers as the test says, and an agent of the stack `dev` beside it.
 -module(warren_agent_fake).
 
--export([broker/1, amqp/0, amqp/1, got/1, delivery/4, heartbeat/2, process/0]).
--export([context/1, reset/0, agent/1, agent/2, active/1, config/1, document/1, isolated/1]).
+-export([broker/1, amqp/0, amqp/1, got/1, delivery/4, heartbeat/1, process/0]).
+-export([context/1, reset/0, agent/1, agent/2, active/1, config/1, replicating_config/1, view/1, document/1,
+         isolated/1]).
 
 %% Answers: by module and function, a value or a function of the arguments. Other functions do not exist.
 broker(Answers) ->
@@ -10,22 +11,8 @@ broker(Answers) ->
        (lists, zipwith, [Function, Items, More]) ->
             [named(Answers, Function, [Item, One]) || {Item, One} <- lists:zip(Items, More)];
        (erpc, call, [Node, M, F, A, _]) -> ((broker(Answers#{at => Node})))(M, F, A);
-       (erlang, apply, [Function, Arguments]) -> apply(Function, bind(Answers, Arguments));
        (M, F, A) -> value(Answers, {M, F}, A)
     end.
-
-%% Nested calls, with the test's answers in the place of RabbitMQ's functions.
-bind(Answers, Items) when is_list(Items) -> [bind(Answers, Item) || Item <- Items];
-bind(Answers, Function) when is_function(Function) ->
-    {module, Module} = erlang:fun_info(Function, module),
-    case {lists:member(Module, [erlang, lists, maps]), erlang:fun_info(Function, arity)} of
-        {true, _} -> Function;
-        {_, {_, 1}} -> fun(A) -> named(Answers, Function, [A]) end;
-        {_, {_, 2}} -> fun(A, B) -> named(Answers, Function, [A, B]) end;
-        {_, {_, 3}} -> fun(A, B, C) -> named(Answers, Function, [A, B, C]) end;
-        {_, {_, 4}} -> fun(A, B, C, D) -> named(Answers, Function, [A, B, C, D]) end
-    end;
-bind(_, Other) -> Other.
 
 named(Answers, Function, Arguments) ->
     {module, M} = erlang:fun_info(Function, module),
@@ -68,8 +55,7 @@ delivery(Consume, Tag, Type, Body) ->
      {amqp_msg, erlang:make_tuple(15, undefined, [{1, 'P_basic'}, {12, Type}]), Body}}.
 
 %% One of east's.
-heartbeat(Time, Watermarks) ->
-    warren_agent_heartbeat:encode(#{source => <<"east">>, time => Time, marks => Watermarks, holes => []}).
+heartbeat(Time) -> warren_agent_heartbeat:encode(#{source => <<"east">>, time => Time}).
 
 %% A process that stays until the test ends, such as a connection or a channel of the broker's.
 process() ->
@@ -100,8 +86,15 @@ active(Active) ->
     warren_agent_cache:put(node, #{connected => true, active => Active, active_node => 'warden@a',
                                    running => ['rabbit@a'], absent => [], unresponsive => []}).
 
-config(Region) ->
-    _ = warren_agent_copies:load_workers(),
+%% West at 1000 s, without replicas. Found: what it has heard.
+view(Found) ->
+    #{region => <<"west">>, now => 1_000_000, since => 0, boot => <<"b">>, lost => [], request => none,
+      replicas => #{}, found => maps:from_list(Found)}.
+
+%% With a fence and federation links, and without the replication, whose plugin a test would have to fake.
+config(Region) -> maps:remove(replication, replicating_config(Region)).
+
+replicating_config(Region) ->
     {ok, Config} = warren_agent_config:decode(document("configuration-" ++ atom_to_list(Region))),
     Config.
 

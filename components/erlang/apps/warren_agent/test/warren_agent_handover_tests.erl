@@ -8,7 +8,7 @@
 -define(W, <<"west">>).
 -define(N, <<"north">>).
 
-%% West, with copies of east, and replicas of east and north.
+%% West, with replicas of east and north.
 config() ->
     (warren_agent_fake:config(west))#{replication => #{sources => #{?E => <<"e">>, ?N => <<"n">>},
                                                        excluded => #{}}}.
@@ -25,12 +25,10 @@ direct(#{role := Role} = Finding, Promotions) ->
 
 restoring() -> #{id => <<"id">>, from => ?E, state => <<"replaying">>, method => <<"replica">>}.
 
-copies_serve_until_the_replica_has_been_complete_test() ->
-    Selected = fun(Reported) -> warren_agent_handover:select_replicas(config(), Reported) end,
-    ?assertEqual(#{?N => unknown}, Selected(#{?E => #{complete_until => none}})),
-    ?assertEqual([?E, ?N], lists:sort(maps:keys(Selected(#{?E => replica(#{})})))),
-    ?assertEqual(#{}, warren_agent_handover:select_replicas(warren_agent_fake:config(west),
-                                                            #{?E => replica(#{})})).
+a_replica_that_the_plugin_does_not_report_is_unknown_test() ->
+    Reported = #{?E => replica(#{})},
+    ?assertEqual(Reported#{?N => unknown}, warren_agent_handover:select_replicas(config(), Reported)),
+    ?assertEqual(#{}, warren_agent_handover:select_replicas(warren_agent_fake:config(west), Reported)).
 
 a_standby_follows_and_releases_and_restores_nothing_test() ->
     ?assertEqual(#{epoch => 1, restore => [], adopt => #{}, follow => ?E, release => true, open => false,
@@ -63,14 +61,13 @@ with_active_active_only_taken_regions_are_restored_test() ->
 a_planned_change_waits_for_the_acknowledgements_from_before_the_close_test() ->
     Advance = fun(Replica) ->
                       Closed = {{told, ?E}, #{role => {2, ?W}, open => false, time => 1, arrived => 999_900}},
-                      View = (warren_copies_takeover_tests:view([Closed]))#{replicas => #{?E => Replica}},
+                      View = (warren_agent_fake:view([Closed]))#{replicas => #{?E => Replica}},
                       Waiting = #{id => <<"id">>, epoch => 2, from => ?E, to => ?W, kind => <<"planned">>,
                                   state => <<"waiting">>, began => 998_000, closed => 1, noticed => 998_500},
-                      {#{state := State}, Orders} = warren_agent_takeover:advance(Waiting, none, View),
-                      {State, map_size(Orders)}
+                      map_get(state, warren_agent_takeover:advance(Waiting, View))
               end,
-    ?assertEqual({<<"replaying">>, 0}, Advance(replica(#{}))),
-    [?assertEqual({<<"waiting">>, 0}, Advance(Replica))
+    ?assertEqual(<<"replaying">>, Advance(replica(#{}))),
+    [?assertEqual(<<"waiting">>, Advance(Replica))
      || Replica <- [unknown, replica(#{acknowledged_until => 998_000}),
                     replica(#{unreadable => [<<"v/q">>]})]].
 
@@ -88,7 +85,7 @@ a_closing_region_is_open_while_it_is_reachable_test() ->
 only_running_promotions_from_replicas_are_named_test() ->
     Waiting = fun(From) -> #{from => From, state => <<"waiting">>} end,
     [?assertMatch(#{open := true, promoting := Sources}, direct(finding({2, ?W}, true, #{}), Promotions))
-     || {Sources, Promotions} <- [{[?E, ?N], [restoring(), Waiting(?N)]}, {[], [Waiting(<<"copied">>)]},
+     || {Sources, Promotions} <- [{[?E, ?N], [restoring(), Waiting(?N)]}, {[], [Waiting(<<"unreplicated">>)]},
                                   {[], [maps:remove(method, restoring())]},
                                   {[], [(restoring())#{state := <<"done">>}]}]].
 
@@ -150,13 +147,3 @@ replicas_are_links_on_the_pages_test() ->
                                               #{replicas => #{?N => replica(#{messages => 3})}}, #{}),
     ?assertMatch([#{link := <<"n">>, milliseconds := 500}], maps:get(links, Report)),
     ?assertMatch(#{peers := #{?N := true}, replication := #{replicas := #{?N := #{messages := 3}}}}, Report).
-
-only_what_is_not_replicated_counts_as_unprotected_test() ->
-    #{replication := Replication} = Config = config(),
-    Excluded = #{<<"private">> => null, <<"shop">> => [<<"^local">>], <<>> => [<<"^cache">>]},
-    Index = warren_agent_coverage:build_index(Config#{replication := Replication#{excluded := Excluded}}, ?E),
-    ?assertEqual([ignored, {none, classic}, {none, left_out}, {none, left_out}, {none, left_out}],
-                 [warren_agent_coverage:decide_coverage({Vhost, Name}, Kind, Index)
-                  || {Vhost, Name, Kind} <- [{<<"new">>, <<"q">>, quorum}, {<<"new">>, <<"q">>, classic},
-                                             {<<"private">>, <<"q">>, quorum}, {<<"new">>, <<"cache">>, quorum},
-                                             {<<"shop">>, <<"local">>, quorum}]]).

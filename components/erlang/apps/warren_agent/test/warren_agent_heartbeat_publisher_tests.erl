@@ -4,26 +4,7 @@
 
 -import(warren_agent_fake, [got/1]).
 
--define(OUTBOUND, <<"warren.tee.west.orders">>).
--define(HOLES, {watermark, {<<"shop">>, <<"warren.holes.west.orders">>}}).
-
-heartbeat(Key, Watermarks) ->
-    warren_agent_heartbeat_publisher:build_heartbeat({<<"shop">>, <<>>, Key}, warren_agent_fake:config(east),
-                                                     Watermarks, 12_345).
-
-heartbeat_has_the_watermarks_of_its_route_test_() ->
-    Work = {watermark, {<<"shop">>, <<"orders.work">>}},
-    Watermarks = #{Work => #{time => 9, empty => false}, ?HOLES => #{time => 1, empty => true},
-                   {watermark, {<<"shop">>, <<"other">>}} => #{time => 2, empty => true}},
-    Told = #{source => <<"east">>, time => 12_345, marks => #{<<"orders.work">> => 9}, holes => []},
-    [?_assertEqual(Told, heartbeat(?OUTBOUND, Watermarks)),
-     ?_assertEqual(Told#{holes := [<<"orders">>]},
-                   heartbeat(?OUTBOUND, Watermarks#{?HOLES := #{time => 1, empty => false}})),
-     ?_assertEqual(Told#{lengths => #{<<"orders.work">> => 4}},
-                   heartbeat(?OUTBOUND, Watermarks#{Work := #{time => 9, length => 4}})),
-     %% What is not known yet, and the route of another link.
-     ?_assertEqual(Told#{marks := #{}}, heartbeat(?OUTBOUND, #{Work => #{time => none, empty => true}})),
-     ?_assertEqual(Told#{marks := #{}}, heartbeat(<<"another">>, Watermarks))].
+-define(EXCHANGE, <<"warren.heartbeat">>).
 
 %% The agent of east, with these heartbeats to send.
 begun(Beats, Broker) ->
@@ -40,9 +21,8 @@ active_agent_sends_one_heartbeat_per_turn_test() ->
     {Open, Context} = begun([Beat, Beat#{link := <<"again">>}, Beat#{source := <<"north">>}],
                             warren_agent_fake:amqp()),
     {Publish, {amqp_msg, Properties, Body}} = got(published),
-    ?assertEqual({'basic.publish', 0, <<>>, ?OUTBOUND, false, false}, Publish),
-    ?assertEqual({'P_basic', <<"application/json">>, undefined,
-                  [{<<"x-stream-filter-value">>, longstr, <<"warren.heartbeat">>}], 2,
+    ?assertEqual({'basic.publish', 0, ?EXCHANGE, <<>>, false, false}, Publish),
+    ?assertEqual({'P_basic', <<"application/json">>, undefined, undefined, 2,
                   undefined, undefined, undefined, undefined, undefined, undefined,
                   <<"warren.heartbeat">>, undefined, undefined, undefined}, Properties),
     ?assertMatch({ok, #{time := 100_000}}, warren_agent_heartbeat:decode(Body)),
@@ -58,7 +38,7 @@ failed_route_backs_off_without_blocking_others_test() ->
     Beat = sent(),
     {#{channels := Channels} = Open, Context} = begun([Beat, Beat#{routing_key := <<"gone">>}],
                                                       warren_agent_fake:amqp()),
-    {_, {Channel, _}} = lists:keyfind({<<"shop">>, <<>>, <<"gone">>}, 1, maps:to_list(Channels)),
+    {_, {Channel, _}} = lists:keyfind({<<"shop">>, ?EXCHANGE, <<"gone">>}, 1, maps:to_list(Channels)),
     _ = [got(published), got(published)],
     Channel ! stop,
     Lost = receive
@@ -66,7 +46,7 @@ failed_route_backs_off_without_blocking_others_test() ->
                    warren_agent_heartbeat_publisher:handle_message(Down, Open, Context)
            end,
     _ = warren_agent_heartbeat_publisher:tick(Lost, Context),
-    ?assertMatch({{_, _, _, ?OUTBOUND, _, _}, _}, got(published)),
+    ?assertMatch({{_, _, _, <<>>, _, _}, _}, got(published)),
     ?assertEqual(none, got(published)).
 
 a_broker_that_refuses_is_counted_test() ->

@@ -7,7 +7,7 @@ row(Queue, Reason, Messages, Unexamined) ->
 
 rows() ->
     [row(<<"empty">>, classic, 0, 0), row(<<"logs">>, left_out, 900, 0), row(<<"few">>, classic, 2, 0),
-     row(<<"down">>, classic, 0, null), row(<<"many">>, bypassed, 50, 7)].
+     row(<<"down">>, classic, 0, null), row(<<"many">>, unreplicated, 50, 0)].
 
 sent(Summary) -> json:decode(iolist_to_binary(json:encode(Summary))).
 
@@ -17,7 +17,7 @@ queues_that_are_not_named_are_still_counted_test() ->
                             #{reason := classic, queues := 1, messages := 0, unexamined := 0},
                             #{reason := left_out, queues := 1, messages := 900}]},
                  warren_agent_inventory_summary:summarize(5, rows(), 1)),
-    ?assertMatch(#{classic := 2, left_out := 900, bypassed := 50, stream := 0, unexamined := 7},
+    ?assertEqual(#{classic => 2, left_out => 900, unreplicated => 50},
                  warren_agent_inventory_summary:totals_by_reason(rows())).
 
 a_summary_arrives_as_it_was_sent_test() ->

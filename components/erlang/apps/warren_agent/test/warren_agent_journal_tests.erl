@@ -10,7 +10,7 @@
 record(Roles) -> record(Roles, #{}).
 
 record(Roles, Changed) ->
-    View = maps:merge(warren_copies_takeover_tests:view([]), Changed),
+    View = maps:merge(warren_agent_fake:view([]), Changed),
     {ok, Empty} = warren_agent_journal:decode(not_found),
     lists:foldl(fun(Role, Journal) -> warren_agent_journal:record_role(Role, View, Journal) end, Empty,
                 Roles).
@@ -33,13 +33,12 @@ only_a_change_of_who_serves_is_a_promotion_test_() ->
 a_request_counts_for_its_own_epoch_only_test() ->
     Request =
         #{request => warren_agent_journal:decode_request(warren_agent_fake:document("promotion-request"))},
-    ?assertMatch(#{promotions := [#{id := <<"one">>, from := ?E, asked := <<"failover">>,
-                                    margin_ms := 2000}]},
+    ?assertMatch(#{promotions := [#{id := <<"one">>, from := ?E, asked := <<"failover">>}]},
                  record([{1, ?N}, {2, ?W}], Request)),
     ?assertMatch(#{promotions := [#{id := <<"epoch-3-north">>}]}, record([{1, ?N}, {3, ?W}], Request)).
 
 a_primary_that_skips_an_epoch_succeeds_only_the_region_that_a_command_names_test_() ->
-    Request = #{id => <<"id">>, epoch => 3, from => ?N, kind => <<"failover">>, margin_ms => 0},
+    Request = #{id => <<"id">>, epoch => 3, from => ?N, kind => <<"failover">>},
     Replicas = #{replicas => #{?E => #{}, ?N => #{}}},
     Heard = fun(Names) -> Replicas#{found => #{{told, Name} => #{arrived => 999_999} || Name <- Names}} end,
     [?_assertEqual([{From, ?W, waiting} || From <- Expected], summarize(record([{1, ?W}, Role], View)))
@@ -58,10 +57,14 @@ a_journal_is_read_as_it_was_written_test() ->
     ?assertEqual({ok, Journal}, warren_agent_journal:decode(warren_agent_journal:encode(Journal))).
 
 a_journal_does_not_grow_without_bound_test() ->
-    Many = [#{epoch => Epoch, from => ?E, to => ?W, state => <<"done">>, marks => #{?E => #{<<"a/b">> => 1}}}
-            || Epoch <- lists:seq(1, 50)],
-    #{promotions := Kept} = warren_agent_journal:record_role({51, ?W}, warren_copies_takeover_tests:view([]),
+    Many = [#{epoch => Epoch, from => ?E, to => ?W, state => <<"done">>} || Epoch <- lists:seq(1, 50)],
+    #{promotions := Kept} = warren_agent_journal:record_role({51, ?W}, warren_agent_fake:view([]),
                                                              #{role => {50, ?W}, promotions => Many}),
-    ?assertEqual(lists:seq(21, 50), [Epoch || #{epoch := Epoch} <- Kept]),
-    ?assertEqual([47, 48, 49, 50],
-                 [Epoch || #{epoch := Epoch, marks := #{?E := #{<<"a/b">> := _}}} <- Kept]).
+    ?assertEqual(lists:seq(21, 50), [Epoch || #{epoch := Epoch} <- Kept]).
+
+a_stored_replay_of_standby_copies_is_written_back_whole_test() ->
+    Stored = warren_agent_fake:document("promotions-with-copies"),
+    {ok, Journal} = warren_agent_journal:decode(Stored),
+    Next = warren_agent_journal:record_role({3, ?E}, warren_agent_fake:view([]), Journal),
+    #{<<"promotions">> := [Replay]} = json:decode(Stored),
+    ?assertMatch(#{<<"promotions">> := [Replay, _]}, json:decode(warren_agent_journal:encode(Next))).

@@ -2,8 +2,7 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
-%% East's copy in west.
--define(QUEUE, {<<"shop">>, <<"warren.copy.east.orders">>}).
+-define(QUEUE, {<<"shop">>, <<"warren.heartbeats">>}).
 -define(KEY, {beat, ?QUEUE, <<"east">>}).
 
 lag(Region, Found, Now) when is_atom(Region) -> lag(warren_agent_fake:config(Region), Found, Now);
@@ -22,7 +21,7 @@ lag_without_a_heartbeat_is_a_lower_bound_test_() ->
      || Now <- [3000, 60_000]] ++ [?_assertEqual([], lag(west, #{}, 5))].
 
 source_reports_the_backlog_age_test_() ->
-    Outbound = {watermark, {<<"shop">>, <<"warren.tee.west.orders">>}},
+    Outbound = {watermark, {<<"shop">>, <<"federation: news -> warren-test-west">>}},
     [?_assertEqual([{<<"backlog">>, Lag, false}], lag(east, #{Outbound => Watermark}, 9000))
      || {Watermark, Lag} <- [{#{empty => true, at => 100}, 0}, {#{empty => false, oldest => 2500}, 6500}]].
 

@@ -2,7 +2,8 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
--define(QUEUE, <<"warren.tee.west.orders">>).
+-define(SOURCE, <<"warren.heartbeat">>).
+-define(QUEUE, <<"federation: warren.heartbeat -> warren-test-west">>).
 
 %% What is told of the link to west, with these bindings at the broker.
 fed(Bindings) ->
@@ -14,17 +15,17 @@ fed(Bindings) ->
 measured(Active, Answers) ->
     warren_agent_fake:agent(east),
     warren_agent_fake:active(Active),
-    [Fed || #{to := <<"west">>, exchange := <<"orders">>, fed := Fed}
+    [Fed || #{to := <<"west">>, exchange := ?SOURCE, fed := Fed}
                 <- warren_agent_link_bindings:measure(
                      warren_agent_fake:context(warren_agent_fake:broker(Answers)))].
 
 direct_or_federation_binding_counts_as_a_route_test_() ->
     [A, B] = [<<?QUEUE/binary, Letter/binary>> || Letter <- [<<" A">>, <<" B">>]],
     [?_assertEqual([Fed], fed(Bindings))
-     || {Fed, Bindings} <- [{true, [{<<"orders">>, queue, ?QUEUE}]},
-                            {true, [{<<"orders">>, exchange, B}, {B, queue, ?QUEUE}]},
+     || {Fed, Bindings} <- [{true, [{?SOURCE, queue, ?QUEUE}]},
+                            {true, [{?SOURCE, exchange, B}, {B, queue, ?QUEUE}]},
                             %% Somebody deleted the binding that the link had made.
-                            {false, [{A, queue, ?QUEUE}]}, {false, [{<<"orders">>, exchange, A}]},
+                            {false, [{A, queue, ?QUEUE}]}, {false, [{?SOURCE, exchange, A}]},
                             {false, []}]].
 
 failed_lookup_is_not_reported_test() ->

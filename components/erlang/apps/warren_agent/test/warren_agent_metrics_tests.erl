@@ -19,19 +19,15 @@ placement_is_reported_only_if_the_machine_is_known_test_() ->
 
 all_metric_families_are_rendered_test_() ->
     Lines = lines(warren_agent_report_tests:fenced()),
-    Copy = <<"{link=\"east.west:shop:copy\",source=\"east\",vhost=\"shop\",exchange=\"orders\"} ">>,
     [has(Line, Lines)
      || Line <- [<<"# TYPE warren_link_lag_seconds gauge">>,
-                 <<"warren_link_lag_seconds{link=\"east.west:shop:copy\",kind=\"copy\",from=\"east\","
+                 <<"warren_link_lag_seconds{link=\"east.west:shop\",kind=\"federation\",from=\"east\","
                    "to=\"west\",by=\"heartbeat\"} 4.0">>,
                  <<"warren_queue_oldest_message_age_seconds{vhost=\"shop\",queue=\"orders.work\"} 2.0">>,
                  <<"warren_queue_members_running{vhost=\"shop\",queue=\"orders.work\"} 3">>,
-                 <<"warren_mark_age_seconds{source=\"east\",vhost=\"shop\",queue=\"orders.work\"} 5.0">>,
-                 <<"warren_copy_complete", Copy/binary, "0">>, <<"warren_copy_bytes", Copy/binary, "570">>,
-                 <<"warren_copy_max_bytes", Copy/binary, "5500">>,
-                 <<"warren_unprotected_messages{standby=\"east\",reason=\"undeclared\"} 3">>,
+                 <<"warren_unprotected_messages{standby=\"east\",reason=\"classic\"} 3">>,
                  <<"warren_peer_reachable{peer=\"east\"} 1">>,
-                 <<"warren_link_fed{link=\"west.east:shop:copy\",kind=\"copy\",from=\"west\",to=\"east\","
+                 <<"warren_link_fed{link=\"west.east:shop\",kind=\"federation\",from=\"west\",to=\"east\","
                    "vhost=\"shop\",exchange=\"orders\"} 0">>,
                  <<"warren_peer_clock_ahead_seconds{peer=\"east\"} -0.05">>,
                  <<"warren_warden_active 1">>, <<"warren_warden_heartbeats_sent_total 3">>,
@@ -62,11 +58,6 @@ label_values_are_escaped_test_() ->
     #{queues := [Queue]} = Report = warren_agent_report_tests:west(true),
     has(<<"warren_queue_oldest_message_age_seconds{vhost=\"shop\",queue=\"a\\\"b\\\\c\\nd\"} 2.0">>,
         lines(Report#{queues := [Queue#{queue := <<"a\"b\\c\nd">>}]})).
-
-unassessed_copies_are_not_reported_test() ->
-    #{copies := [Copy]} = Report = warren_agent_report_tests:west(true),
-    ?assertNot(lists:member(<<"warren_copy_complete">>,
-                            names(lines(Report#{copies := [Copy#{complete := unknown}]})))).
 
 a_replicas_notice_is_on_both_pages_test() ->
     #{now := Now} = Fenced = warren_agent_report_tests:fenced(),

@@ -68,10 +68,6 @@ agent_that_was_cut_off_gives_way_to_its_successor_test() ->
                  take_turns([broker(?ALL, ?ALL), Alone, Alone,
                              broker(?ALL, ?ALL, #{'warden@b' => ?ACTIVE(2000)})])).
 
-agent_gives_way_to_an_active_one_of_the_last_release_test() ->
-    Turns = [broker(?ALL, ?ALL, #{'warden@a' => State}) || State <- [gone, maps:remove(since, ?ACTIVE(0))]],
-    ?assertMatch(#{active := false, active_node := 'warden@a'}, take_turns('warden@b', Turns)).
-
 broker_that_is_cut_off_has_no_majority_test() ->
     ?assertMatch(#{unresponsive := []}, take_turns([broker(['rabbit@a'], ['rabbit@a'])])),
     ?assertEqual({error, {silent, tl(?ALL)}}, warren_agent_node:list_majority()).

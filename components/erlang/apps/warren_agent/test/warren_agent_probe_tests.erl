@@ -41,17 +41,10 @@ primary_test_() ->
         ++ [?_assertEqual({503, ["closed: ", <<"so">>]},
                           warren_agent_probe:primary_response(Open#{open := false}, Good, 1000))].
 
-a_former_queue_that_is_deleted_fails_no_probe_test() ->
-    #{fence := #{probe := Probe} = Fence} = warren_agent_fake:config(east),
-    warren_agent_fake:agent(east, #{fence => Fence#{probe := {<<"shop">>, <<"gone">>}, next_probe => Probe}}),
+a_confirmed_probe_is_recorded_test() ->
+    warren_agent_fake:agent(east),
     warren_agent_cache:put(fence, #{open => true, why => <<"so">>}),
-    Call = fun([_, {'queue.declare', _, <<"gone">>, _, _, _, _, _, _}]) -> error(not_found);
-              ([_, {'queue.declare', _, Queue, _, _, _, _, _, _}]) -> {'queue.declare_ok', Queue, 0, 0};
-              ([_, {'confirm.select', _}]) -> {'confirm.select_ok'};
-              (_) -> ok
-           end,
-    Broker = warren_agent_fake:amqp(#{{amqp_channel, call} => Call,
-                                      {amqp_channel, wait_for_confirms} => true}),
+    Broker = warren_agent_fake:amqp(#{{amqp_channel, wait_for_confirms} => true}),
     Context = warren_agent_fake:context(Broker),
     _ = warren_agent_probe:tick(warren_agent_probe:start(Context), Context),
     ?assertMatch(#{result := ok}, warren_agent_probe:last_result()).

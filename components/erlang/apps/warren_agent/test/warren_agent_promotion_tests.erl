@@ -4,20 +4,25 @@
 
 -define(E, <<"east">>).
 -define(W, <<"west">>).
--define(WORK, {<<"shop">>, <<"orders.work">>}).
 
 %% West's agent at 100 s. East is primary at epoch 1, and was last heard at 90 s.
-begin_west() ->
-    warren_agent_fake:agent(west),
+begin_west() -> begin_west(warren_agent_fake:config(west)).
+
+begin_replicating_west() ->
+    State = begin_west(warren_agent_fake:replicating_config(west)),
+    report(#{messages => 200}),
+    State.
+
+begin_west(Config) ->
+    warren_agent_fake:agent(west, Config),
     [erase(Key) || {{parameter, _} = Key, _} <- get()],
-    warren_agent_cache:put({beat, {<<"shop">>, <<"warren.copy.east.orders">>}, ?E},
-                           #{time => 90_000, arrived => 90_000, marks => #{<<"orders.work">> => 80_000}}),
     warren_agent_cache:put({told, ?E}, #{role => {1, ?E}, open => true, time => 90_000, arrived => 90_000}),
     find_role({1, ?E}, #{}),
     tick(#{}).
 
 find_role(Role, Changed) ->
-    warren_agent_cache:put(fence, maps:merge(#{role => Role, region => ?W, boot => <<"b">>, settled => true},
+    warren_agent_cache:put(fence, maps:merge(#{role => Role, region => ?W, boot => <<"b">>, settled => true,
+                                               members => [?E, ?W], peers => #{}},
                                              Changed)).
 
 declare(Epoch, Lost) ->
@@ -44,12 +49,10 @@ promotions() ->
     {ok, #{promotions := Promotions}} = warren_agent_journal:decode(parameter(warren_promotions)),
     Promotions.
 
-order() -> warren_copies_replay_order:decode_order(parameter(warren_replay_east)).
-
-report(Id, State) ->
-    Job = #{vhost => <<"shop">>, exchange => <<"orders">>, queues => [<<"orders.work">>], state => State,
-            delivered => 200},
-    put({parameter, warren_replayed_east}, warren_copies_replay_order:encode_progress(Id, #{job => Job})).
+%% The plugin's report of east's replica.
+report(Fields) ->
+    warren_agent_cache:put({replication, report},
+                           #{replicas => #{?E => warren_agent_handover_tests:replica(Fields)}}).
 
 fail_over(State) ->
     declare(2, [?E]),
@@ -67,51 +70,45 @@ a_replaced_primary_journals_the_votes_against_it_test() ->
 
 the_first_role_is_no_promotion_test() ->
     _ = begin_west(),
-    ?assertEqual({[], none}, {promotions(), order()}).
+    ?assertEqual([], promotions()).
 
-a_failover_by_the_stack_is_journaled_and_replayed_test() ->
-    Replaying = fail_over(begin_west()),
-    ?assertEqual({ok, #{id => <<"epoch-2-east">>, again => false, margin => 1500,
-                        watermarks => #{?WORK => 80_000}}}, order()),
-    report(<<"epoch-2-east">>, <<"carrying">>),
-    Later = tick(Replaying),
+a_failover_by_the_stack_is_journaled_and_restored_test() ->
+    Restoring = fail_over(begin_replicating_west()),
+    report(#{adopted => <<"epoch-2-east">>, messages => 50, restored => 150}),
+    Later = tick(Restoring),
     ?assertMatch([#{state := <<"replaying">>}], promotions()),
-    ?assertEqual(#{}, warren_agent_promotion:last_replay()),
-    report(<<"epoch-2-east">>, <<"done">>),
+    report(#{adopted => <<"epoch-2-east">>, restored => 200}),
     _ = tick(Later),
     ?assertEqual(json:decode(warren_agent_fake:document("promotions")),
                  json:decode(parameter(warren_promotions))),
-    ?assertEqual(promotions(), warren_agent_promotion:promotions()),
-    ?assertEqual(#{replayed => #{epoch => 2, clock => 100_000}}, warren_agent_promotion:last_replay()).
+    ?assertEqual(promotions(), warren_agent_promotion:promotions()).
 
 another_agent_goes_on_from_the_journal_test() ->
-    _ = fail_over(begin_west()),
-    report(<<"epoch-2-east">>, <<"done">>),
+    _ = fail_over(begin_replicating_west()),
+    report(#{adopted => <<"epoch-2-east">>, restored => 200}),
     _ = tick(#{}),
     ?assertMatch([#{state := <<"done">>, delivered := 200}], promotions()).
 
+a_restore_waits_while_the_plugin_does_not_answer_test() ->
+    Restoring = fail_over(begin_replicating_west()),
+    warren_agent_cache:delete([replication]),
+    _ = tick(Restoring),
+    ?assertMatch([#{state := <<"replaying">>}], promotions()).
+
 a_write_that_fails_is_tried_again_test() ->
-    State = begin_west(),
+    State = begin_replicating_west(),
     declare(2, [?E]),
     find_role({2, ?W}, #{}),
     Failed = tick(State, fun(_) -> {error, timeout} end),
-    ?assertEqual({[], none}, {promotions(), order()}),
+    ?assertEqual([], promotions()),
     _ = tick(Failed),
-    ?assertMatch({[#{state := <<"replaying">>}], {ok, _}}, {promotions(), order()}).
+    ?assertMatch([#{state := <<"replaying">>}], promotions()).
 
-the_order_of_the_requesting_command_stays_test() ->
-    State = begin_west(),
+a_promotion_has_the_id_of_the_requesting_command_test() ->
+    State = begin_replicating_west(),
     put({parameter, warren_promotion_request}, warren_agent_fake:document("promotion-request")),
-    put({parameter, warren_replay_east}, warren_agent_fake:document("replay-order")),
     _ = fail_over(State),
-    ?assertEqual(warren_agent_fake:document("replay-order"), parameter(warren_replay_east)),
     ?assertMatch([#{id := <<"one">>, state := <<"replaying">>}], promotions()).
-
-a_replaced_replay_is_not_counted_as_complete_test() ->
-    State = fail_over(begin_west()),
-    put({parameter, warren_replay_east}, warren_agent_fake:document("replay-order")),
-    _ = tick(State),
-    ?assertMatch([#{state := <<"done">>, lacking := [<<"another replay of east", _/binary>>]}], promotions()).
 
 naming_the_primary_lost_opens_a_restarted_region_in_that_boot_only_test() ->
     State = begin_west(),
@@ -131,15 +128,7 @@ a_region_that_was_lost_at_another_epoch_is_waited_for_test() ->
     declare(1, [?E]),
     find_role({2, ?W}, #{}),
     _ = tick(State),
-    ?assertMatch({[#{state := <<"waiting">>}], none}, {promotions(), order()}).
-
-the_end_of_another_regions_replay_is_journaled_test() ->
-    _ = begin_west(),
-    find_role({2, <<"north">>}, #{}),
-    State = tick(#{}),
-    warren_agent_cache:put({told, <<"north">>}, #{replayed => #{epoch => 2, clock => 7}}),
-    _ = tick(State),
-    ?assertMatch({[#{state := <<"observed">>, clock := 7}], none}, {promotions(), order()}).
+    ?assertMatch([#{state := <<"waiting">>}], promotions()).
 
 a_journal_of_another_version_is_not_replaced_test() ->
     _ = begin_west(),
@@ -163,8 +152,9 @@ only_a_switchover_waits_for_the_definitions_of_a_silent_replica_test() ->
                     _ = begin_west(),
                     warren_agent_cache:put(config, (warren_agent_config:current())#{replication => #{}}),
                     Replicas = #{?E => #{followed_until => 0, answered => 0}},
-                    warren_agent_cache:put({replication, report}, #{replicas => Replicas, unreleased => #{}}),
-                    Fields = Request#{v => 1, id => <<"id">>, from => ?E, margin_ms => 0},
+                    warren_agent_cache:put({replication, report},
+                                           #{replicas => Replicas, streams => #{count => 0}}),
+                    Fields = Request#{v => 1, id => <<"id">>, from => ?E},
                     put({parameter, warren_promotion_request}, iolist_to_binary(json:encode(Fields))),
                     opens(#{?E => #{heard => IsHeard}})
             end,
@@ -212,4 +202,4 @@ the_next_agent_prepares_the_streams_of_a_primary_that_an_update_has_taken_past_a
 only_the_active_agent_acts_test() ->
     State = begin_west(),
     warren_agent_fake:active(false),
-    ?assertEqual({#{}, none}, {fail_over(State), order()}).
+    ?assertEqual({#{}, []}, {fail_over(State), promotions()}).

@@ -15,7 +15,7 @@ answers() ->
 
 counted(Answers) ->
     Queues = [?WORK, {<<"shop">>, <<"classic">>}, {<<"shop">>, <<"gone">>}],
-    warren_agent_fake:agent(east, #{queues => Queues, links => [], copies => []}),
+    warren_agent_fake:agent(east, #{queues => Queues, links => []}),
     warren_agent_cache:put(node, (warren_agent_node:status())#{running := ['rabbit@a', 'rabbit@b']}),
     warren_agent_quorum_members:measure(warren_agent_fake:context(warren_agent_fake:broker(Answers))).
 

@@ -4,33 +4,24 @@
 
 -export([west/1, fenced/0]).
 
-%% East's copy in west.
--define(STREAM, {<<"shop">>, <<"warren.copy.east.orders">>}).
+-define(HEARTBEATS, {<<"shop">>, <<"warren.heartbeats">>}).
 
 %% What west's agent knows.
 west(Active) ->
-    Found = #{{beat, ?STREAM, <<"east">>} => #{time => 90_000, arrived => 90_050, holes => [],
-                                               marks => #{<<"orders.work">> => 80_000},
-                                               sent_at => #{<<"orders.work">> => 90_000}},
-              {first, ?STREAM} => #{time => 80_500},
+    Found = #{{beat, ?HEARTBEATS, <<"east">>} => #{time => 90_000, arrived => 90_050},
               {told, <<"east">>} => #{time => 94_000, arrived => 94_100},
               {watermark, {<<"shop">>, <<"orders.work">>}} =>
                   #{time => 93_000, oldest => 93_000, empty => false, at => 94_500},
               {watermark, {<<"shop">>, <<"new">>}} => #{time => none, empty => true, at => 94_500}},
     Node = #{connected => true, active => Active, active_node => 'warden@a', running => ['rabbit@a'],
              absent => []},
-    Orders = #{vhost => <<"shop">>, exchange => <<"orders">>},
-    Size = Orders#{link => <<"east.west:shop:copy">>, source => <<"east">>, bytes => 570, most => 5500},
-    Feed = Orders#{link => <<"west.east:shop:copy">>, kind => <<"copy">>, from => <<"west">>,
-                   to => <<"east">>,
-                   fed => false},
-    Tasks = #{vhost => <<"shop">>, queue => <<"tasks">>, reason => undeclared, messages => 3,
-              unexamined => 0},
+    Feed = #{vhost => <<"shop">>, exchange => <<"orders">>, link => <<"west.east:shop">>,
+             kind => <<"federation">>, from => <<"west">>, to => <<"east">>, fed => false},
+    Tasks = #{vhost => <<"shop">>, queue => <<"tasks">>, reason => classic, messages => 3, unexamined => 0},
     (warren_agent_report:build(warren_agent_fake:config(west), Node, Found, 95_000))
-        #{name => 'warden@a', sizes => [Size || Active], feeds => [Feed || Active], fence => off,
+        #{name => 'warden@a', feeds => [Feed || Active], fence => off,
           fence_failure => none, members => #{{<<"shop">>, <<"orders.work">>} => 3 || true <- [Active]},
-          inventory => #{<<"east">> => #{at => 94_000, rows => [Tasks], carried => [{<<"shop">>, <<"a">>}]}
-                         || true <- [Active]},
+          inventory => #{<<"east">> => #{at => 94_000, rows => [Tasks]} || true <- [Active]},
           inventories => #{<<"east">> => #{at => 93_000, queues => [Tasks#{messages := 100}], more => []}},
           intake => 7, drilled => unknown, failures => #{warren_agent_watermark_poller => 2},
           certificates => [{<<"server">>, 1_900_000_000}], sent => 3, received => 4,
@@ -53,12 +44,10 @@ state_page_matches_the_shared_document_test() ->
 
 passive_agent_names_the_active_one_test() ->
     ?assertMatch(#{<<"active">> := false, <<"measuring">> := <<"warden@a">>, <<"links">> := [],
-                   <<"queues">> := [], <<"copies">> := [], <<"role">> := null}, state(west(false))).
+                   <<"queues">> := [], <<"role">> := null}, state(west(false))).
 
-unknown_values_are_null_test() ->
-    #{copies := [Copy]} = Report = west(true),
-    ?assertMatch(#{<<"copies">> := [#{<<"complete">> := null}], <<"fence_failure">> := null},
-                 state(Report#{copies := [Copy#{complete := unknown}]})).
+a_fence_without_a_failure_reports_null_test() ->
+    ?assertMatch(#{<<"fence_failure">> := null}, state(west(true))).
 
 collected_from_the_cache_test() ->
     warren_agent_fake:agent(east),

@@ -10,7 +10,6 @@ message_survives_a_round_trip_test_() ->
     [?_assertEqual({ok, Told}, warren_agent_role_message:decode(warren_agent_role_message:encode(Told)))
      || Told <- [told(), (told())#{role := {2, #{<<"east">> => <<"west">>}}},
                  (told())#{sequence => #{sender => <<"a">>, number => 3}},
-                 (told())#{replayed => #{epoch => 2, clock => 4}},
                  (told())#{inventory => #{<<"east">> => #{at => 4, queues => [], more => []}}}]].
 
 foreign_message_is_rejected_test_() ->

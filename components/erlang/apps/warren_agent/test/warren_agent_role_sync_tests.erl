@@ -92,8 +92,7 @@ messages_are_ordered_by_their_numbers_whatever_the_clock_says_test() ->
          _ = hear(Told, Consume, Begun),
          ?assertMatch(#{<<"west">> := #{role := {Epoch, _}}}, warren_agent_role_sync:last_messages())
      end || {Epoch, Told} <- [{2, numbered(<<"a">>, 7, 99_000, 2)}, {2, numbered(<<"a">>, 6, 99_500, 1)},
-                              %% The clock is set back; another agent takes over; one of an earlier release
-                              %% does.
+                              %% The clock is set back; another agent takes over; a message has no sequence.
                               {3, numbered(<<"a">>, 8, 90_000, 3)}, {4, numbered(<<"b">>, 1, 80_000, 4)},
                               {5, #{time => 70_000, role => {5, <<"west">>}}}]],
     _ = warren_agent_role_sync:handle_message(warren_agent_fake:delivery(Consume, 8, none, <<"what">>),

@@ -110,9 +110,9 @@ agent_that_takes_over_goes_on_asking_in_an_open_region_and_waits_in_a_closed_one
     ?assertMatch(#{from := ?E}, ask((status(?ROLE, []))#{open := true}, promoted())),
     ?assert(awaits(promoted(), <<"b">>, 0)).
 
-region_without_streams_or_with_an_earlier_plugin_does_not_wait_test_() ->
-    [fun() -> begin_agent(Report#{unreleased => #{}}), ?assertNot(awaits(promoted(), <<"b">>, 0)) end
-     || Report <- [#{streams => #{count => 0}}, #{}]].
+region_without_streams_does_not_wait_test() ->
+    begin_agent(#{streams => #{count => 0}, unreleased => #{}}),
+    ?assertNot(awaits(promoted(), <<"b">>, 0)).
 
 old_primary_counts_as_closed_only_at_the_new_epoch_test() ->
     begin_agent(#{streams => #{count => 1}}),

@@ -23,8 +23,7 @@ measured(Answers, Names) ->
 %% The same without forgetting what was measured before.
 again(Answers, Names) ->
     Queues = [{<<"shop">>, Name} || Name <- Names],
-    warren_agent_cache:put(config,
-                           (warren_agent_fake:config(east))#{queues := Queues, links := [], copies := []}),
+    warren_agent_cache:put(config, (warren_agent_fake:config(east))#{queues := Queues, links := []}),
     Context = warren_agent_fake:context(warren_agent_fake:broker(Answers)),
     _ = warren_agent_watermark_poller:tick(warren_agent_watermark_poller:start(Context), Context),
     #{Name => {Time, Empty} || {watermark, {_, Name}} := #{time := Time, empty := Empty}
@@ -34,8 +33,6 @@ each_leader_is_asked_test() ->
     ?assertEqual(#{<<"one">> => {96_000, false}, <<"two">> => {99_900, true}},
                  measured(answers(), [<<"one">>, <<"two">>, <<"gone">>])).
 
-%% Heartbeats have the clock of this agent, and a replay finds the watermark among them. With a clock that is
-%% ahead it would be too late in the stream, and unacknowledged messages before it would be skipped.
 a_leaders_clock_that_is_wrong_changes_nothing_test_() ->
     [?_assertEqual(#{<<"one">> => {98_000, false}},
                    measured((answers())#{{erlang, system_time} => 100_000 + Ahead,
@@ -48,18 +45,6 @@ one_failing_queue_does_not_affect_others_test() ->
     Answers = (answers())#{{ra_leaderboard, lookup_leader} => undefined,
                            {ra, aux_command} => fun([{one, _}, _]) -> {ok, 1000}; (_) -> exit(noproc) end},
     ?assertEqual(#{<<"one">> => {96_000, false}}, measured(Answers, [<<"one">>, <<"two">>])).
-
-lengths_are_polled_only_with_backups_test_() ->
-    Answers = (answers())#{{ra, member_overview} => {ok, #{machine => #{num_messages => 4}}, leader}},
-    Queue = {<<"shop">>, <<"one">>},
-    [?_test(begin
-                warren_agent_fake:agent(east,
-                                        #{queues => [Queue], links => [], copies => [], backup => Backup}),
-                Context = warren_agent_fake:context(warren_agent_fake:broker(Answers)),
-                _ = warren_agent_watermark_poller:tick(warren_agent_watermark_poller:start(Context), Context),
-                ?assertEqual(Length,
-                             maps:get(length, warren_agent_cache:get({watermark, Queue}, none), unknown))
-            end) || {Backup, Length} <- [{true, 4}, {false, unknown}]].
 
 %% A follower knows less than the leader.
 a_follower_is_not_believed_test() ->

@@ -47,7 +47,7 @@ stalled_log_holds_the_watermark_test() ->
                         end, First, lists:seq(2, 40)),
     ?assertMatch(#{time := 900}, Stuck).
 
-%% What waited for a leader is stamped when that one takes it: its copy is from the time without one.
+%% What waited for a leader is stamped when that one takes it.
 watermark_in_a_leaderless_gap_is_clamped_test() ->
     Before = warren_agent_watermark:update(answer(10_000, 10_000, 5, 5), none),
     Back = warren_agent_watermark:update(answer(14_000, 14_000, 5, 5), Before),
@@ -66,7 +66,6 @@ watermark_before_the_gap_is_unchanged_test() ->
     Before = warren_agent_watermark:update(answer(10_000, 9_000, 5, 5), none),
     ?assertMatch(#{time := 9_000}, warren_agent_watermark:update(answer(14_000, 9_000, 5, 5), Before)).
 
-%% The margin of a replay covers what waited no longer.
 gap_within_the_margin_is_ignored_test() ->
     Before = warren_agent_watermark:update(answer(10_000, 10_000, 5, 5), none),
     ?assertMatch(#{time := 11_300, gap := none},

@@ -79,16 +79,16 @@ memory_is_limited_test_() ->
 measurement_is_reported_only_while_active_test_() ->
     warren_agent_fake:isolated(
       fun() ->
-              warren_agent_fake:agent(east),
-              {ok, _} = warren_agent_worker:start_link(warren_copies_sizes, 60_000,
+              warren_agent_fake:agent(east, #{queues => [], links => []}),
+              {ok, _} = warren_agent_worker:start_link(warren_agent_quorum_members, 60_000,
                                                        warren_agent_fake:context(none)),
               Measured = fun Until() ->
-                                 case warren_agent_worker:last_measurement(warren_copies_sizes, none) of
+                                 case warren_agent_worker:last_measurement(warren_agent_quorum_members, none) of
                                      none -> timer:sleep(10), Until();
                                      Found -> Found
                                  end
                          end,
-              ?assertEqual([], Measured()),
+              ?assertEqual(#{}, Measured()),
               warren_agent_fake:active(false),
-              ?assertEqual(none, warren_agent_worker:last_measurement(warren_copies_sizes, none))
+              ?assertEqual(none, warren_agent_worker:last_measurement(warren_agent_quorum_members, none))
       end).

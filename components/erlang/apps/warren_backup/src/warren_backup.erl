@@ -1,5 +1,4 @@
-%% Takes a backup of a region: its definitions, its replicas of other regions' queues, and what is new in the
-%% standby copies that it keeps.
+%% Takes a backup of a region: its definitions, and its replicas of other regions' queues.
 %%
 %% Each snapshot in restic's repository has a manifest, from which the next one goes on. docs/backup.md
 %% describes the format; warren/maintain/backup reads it.
@@ -7,17 +6,9 @@
 
 -export([main/1, run/1]).
 
--export_type([exporter/0]).
-
-%% Writes what is new in the copies since their last parts into a directory, up to a number of bytes. Returns
-%% the new parts, and the bytes that are left.
--type exporter() :: fun(([map()], string(), integer()) -> {[map()], integer()}).
-
-%% given: directory with the configuration; work: where a snapshot's files are collected; reading: runs a
-%% function with access to the brokers' streams.
+%% given: directory with the configuration; work: where a snapshot's files are collected.
 -type job() :: #{config := map(), given := string(), work := string(),
-                 restic := warren_backup_restic:restic(), http := warren_topology_http:client(),
-                 reading := fun((fun((exporter()) -> ok)) -> ok)}.
+                 restic := warren_backup_restic:restic(), http := warren_topology_http:client()}.
 
 %% Bytes of messages in one snapshot. It bounds the disk space, and what an interrupted backup does again.
 -define(SNAPSHOT_BYTES, 256 * 1024 * 1024).
@@ -51,28 +42,19 @@ build_job(ConfigDir, WorkDir, Restic) ->
                                         binary_to_list(Admin), read_file(ConfigDir, "admin-password"), Ca),
     ok = filelib:ensure_path(WorkDir),
     #{config => Config, given => ConfigDir, work => WorkDir, http => Http,
-      restic => warren_backup_restic:new_runner(Restic, WorkDir),
-      reading => fun(Use) -> with_exporter(Http, Config, Ca, Use) end}.
-
-%% Only a region with standby copies has the application warren_copies.
--spec with_exporter(warren_topology_http:client(), map(), string(), fun((exporter()) -> ok)) -> ok.
-with_exporter(Http, #{<<"copies">> := []}, _, Use) ->
-    warren_backup_user:remove_abandoned(Http),
-    Use(fun(_, _, Room) -> {[], Room} end);
-with_exporter(Http, Config, Ca, Use) -> warren_copies_backup:with_exporter(Http, Config, Ca, Use).
+      restic => warren_backup_restic:new_runner(Restic, WorkDir)}.
 
 -spec run(job()) -> ok.
-run(#{config := #{<<"keep_ms">> := Keep} = Config, restic := Restic, http := Http,
-      reading := Reading} = Job) ->
+run(#{config := #{<<"keep_ms">> := Keep} = Config, restic := Restic, http := Http} = Job) ->
     warren_backup_restic:prepare_repository(Restic),
-    {Copies, Parts} = case warren_backup_restic:list_snapshots(Restic) of
-                          [] -> {[], []};
-                          All -> list_parts(warren_backup_restic:read_manifest(Restic, lists:last(All)))
-                      end,
+    Parts = case warren_backup_restic:list_snapshots(Restic) of
+                [] -> [];
+                All -> list_parts(warren_backup_restic:read_manifest(Restic, lists:last(All)))
+            end,
     warren_topology_http:wait_until_up(Http),
     Replicas = [warren_backup_replica:begin_backup(Http, Source, Parts)
                 || Source <- maps:get(<<"replicas">>, Config, [])],
-    Reading(fun(Export) -> take_snapshots(Job, Export, {Copies, Replicas}) end),
+    take_snapshots(Job, Replicas),
     Now = erlang:system_time(millisecond),
     Stored = warren_backup_restic:list_snapshots(Restic),
     warren_backup_restic:forget_snapshots(Restic, warren_backup_retention:list_expired(Stored, Now - Keep)),
@@ -81,36 +63,30 @@ run(#{config := #{<<"keep_ms">> := Keep} = Config, restic := Restic, http := Htt
                                #{value => #{time => Now div 1000,
                                             gap => warren_backup_restic:last_gap_time(Stored) div 1000}}).
 
-%% Returns a manifest's parts of copies, and of replicas.
--spec list_parts(map()) -> {[map()], [map()]}.
-list_parts(#{<<"format">> := 1, <<"copies">> := Copies}) -> {Copies, []};
-list_parts(#{<<"format">> := 2, <<"copies">> := Copies, <<"replicas">> := Parts}) -> {Copies, Parts};
+%% Returns a manifest's parts of replicas.
+-spec list_parts(map()) -> [map()].
+list_parts(#{<<"format">> := 1}) -> [];
+list_parts(#{<<"format">> := 2, <<"replicas">> := Parts}) -> Parts;
 list_parts(_) ->
     warren_topology_log:fail("the last backup was made by a newer warren. Upgrade, or write another prefix",
                              []).
 
-%% Takes snapshots until all streams are read to their ends. A stream or a replica that can't be read fails
-%% the backup only after the others are stored.
--spec take_snapshots(job(), exporter(), {[map()], [warren_backup_replica:progress()]}) -> ok.
-take_snapshots(#{work := WorkDir, http := Http} = Job, Export, {Before, Replicas}) ->
+%% Takes snapshots until all replicas are read to their ends. A replica that can't be read fails the backup
+%% only after the others are stored.
+-spec take_snapshots(job(), [warren_backup_replica:progress()]) -> ok.
+take_snapshots(#{work := WorkDir, http := Http} = Job, Replicas) ->
     _ = [ok = file:delete(File) || File <- filelib:wildcard(filename:join(WorkDir, "*"))],
     Documents = write_documents(Job),
-    {Copies, Left} = Export(Before, WorkDir, ?SNAPSHOT_BYTES),
-    {Parts, Progress} = warren_backup_replica:export(Http, Replicas, WorkDir, Left),
-    %% Without replicas, earlier releases can read it.
+    {Parts, Progress} = warren_backup_replica:export(Http, Replicas, WorkDir, ?SNAPSHOT_BYTES),
     Format = case Replicas of [] -> #{format => 1}; _ -> #{format => 2, replicas => Parts} end,
-    store_snapshot(Job, Format#{documents => Documents, copies => Copies}, Copies ++ Parts),
-    _ = [warren_topology_log:info("WARNING: ~ts no longer has the last message of the previous backup: "
-                                  "messages in between are missing", [Stream])
-         || #{<<"stream">> := Stream, <<"gap">> := true} <- Copies],
-    Unfinished = [Copy || #{<<"more">> := true} = Copy <- Copies]
-        ++ [Replica || #{phase := Phase} = Replica <- Progress, Phase =/= done],
-    Errors = [[Stream, ": ", Why] || #{<<"stream">> := Stream, <<"error">> := Why} <- Copies]
-        ++ [["the replica of ", Source, ": ", Why] || #{source := Source, error := Why} <- Progress],
+    %% Both formats require `copies` and copies.json.
+    store_snapshot(Job, Format#{documents => Documents, copies => []}, Parts),
+    Unfinished = [Replica || #{phase := Phase} = Replica <- Progress, Phase =/= done],
+    Errors = [["the replica of ", Source, ": ", Why] || #{source := Source, error := Why} <- Progress],
     case {Unfinished, Errors} of
         {[], []} -> ok;
         {[], _} -> warren_topology_log:fail("could not read ~ts", [lists:join("; ", Errors)]);
-        _ -> take_snapshots(Job, Export, {Copies, Progress})
+        _ -> take_snapshots(Job, Progress)
     end.
 
 -spec store_snapshot(job(), map(), [map()]) -> ok.
@@ -134,7 +110,7 @@ write_documents(#{http := Http, given := ConfigDir, work := WorkDir}) ->
              end,
              #{<<"definitions.json">> => json:encode(warren_backup_definitions:export(Http)),
                <<"declared.json">> => read_file(ConfigDir, "declared.json"),
-               <<"copies.json">> => read_file(ConfigDir, "copies.json")}).
+               <<"copies.json">> => <<"{\"copies\": []}">>}).
 
 -spec read_file(string(), string()) -> binary().
 read_file(Directory, Name) ->

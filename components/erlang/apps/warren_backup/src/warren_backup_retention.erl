@@ -1,12 +1,12 @@
 %% Which snapshots can be deleted. Pure.
 %%
-%% A snapshot has only the messages since the one before it. A restore reads back to the oldest message that
-%% was unacknowledged, so a snapshot needs all since the earliest watermark in it.
+%% A restore may need earlier snapshots than that of its time: back to the last whole base, or for a stored
+%% standby copy to its oldest unacknowledged message. Each snapshot has that time in its tag `needs`.
 -module(warren_backup_retention).
 
 -export([list_expired/2]).
 
-%% Milliseconds by which the clocks of the watermarks' region and of this one may differ.
+%% Milliseconds by which the clocks of the messages' region and of this one may differ.
 -define(MAX_CLOCK_SKEW, 60_000).
 
 %% Snapshots: oldest first. Since: the earliest time to restore to, in milliseconds since 1970.

@@ -2,6 +2,8 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
+-export([answer/4]).
+
 %% A replica with a base of two pages, and a history with the offsets from First to 9, one on each page. Time:
 %% gives the time of the last round.
 serve(First, Time) ->

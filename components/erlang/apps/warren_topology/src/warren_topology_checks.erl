@@ -24,13 +24,7 @@ check_queue(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Queue) ->
             warn_of_differences("queue", Live, Queue, [<<"durable">>, <<"auto_delete">>]),
             case drop_conversion_arguments(arguments(Live), Wanted) of
                 Wanted -> ok;
-                Actual ->
-                    is_legacy_outbound_queue(Name, Actual, Wanted)
-                        orelse fail_on_arguments(Vhost, Name, Actual, Wanted),
-                    warren_topology_log:note(
-                      "KEPT queue ~ts in vhost ~ts, which was made before such queues had one "
-                      "consumer at a time: after a short cut of its link, messages may come to the "
-                      "copy behind newer ones. docs/replay.md says how it is made anew.", [Name, Vhost])
+                Actual -> fail_on_arguments(Vhost, Name, Actual, Wanted)
             end
     end.
 
@@ -41,14 +35,6 @@ drop_conversion_arguments(#{<<"x-warren-converted">> := true} = Actual, Wanted) 
              | [Key || <<"x-delivery-limit">> = Key := -1 <- Actual]],
     maps:without(Added -- maps:keys(Wanted), Actual);
 drop_conversion_arguments(Actual, _) -> Actual.
-
-%% Whether this is the outbound queue of a standby copy, and lacks only x-single-active-consumer. The queue
-%% works without it, so `up` goes on. If the queue was created again, it would miss the messages that are
-%% published meanwhile.
--spec is_legacy_outbound_queue(binary(), object(), object()) -> boolean().
-is_legacy_outbound_queue(<<"warren.tee.", _/binary>>, Actual, Wanted) ->
-    Actual =:= maps:remove(<<"x-single-active-consumer">>, Wanted);
-is_legacy_outbound_queue(_, _, _) -> false.
 
 -spec fail_on_arguments(binary(), binary(), object(), object()) -> no_return().
 fail_on_arguments(Vhost, Name, Actual, Wanted) ->

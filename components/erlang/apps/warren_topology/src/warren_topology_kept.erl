@@ -7,15 +7,13 @@
 -export_type([kept/0, reason/0]).
 
 %% in_use: it has messages, consumers or queues, or nobody knows. dead_letters: another kept queue needs it.
-%% until: a standby copy, which goes after this time, in seconds since 1970.
--type reason() :: in_use | dead_letters | {until, integer()}.
+-type reason() :: in_use | dead_letters.
 %% By their paths in the management API.
--type kept() :: #{binary() => #{binary() => binary() | integer()}}.
+-type kept() :: #{binary() => #{binary() => term()}}.
 
 -define(PATH, "/api/global-parameters/warren_kept").
 
--spec encode_reason(reason()) -> #{binary() => binary() | integer()}.
-encode_reason({until, Time}) -> #{<<"reason">> => <<"copy">>, <<"until">> => Time};
+-spec encode_reason(reason()) -> #{binary() => binary()}.
 encode_reason(Reason) -> #{<<"reason">> => atom_to_binary(Reason)}.
 
 -spec read(warren_topology_http:client()) -> kept().

@@ -9,6 +9,8 @@
 
 %% OWN_PRIORITY of `deployed_policies.py`: above all policies of users.
 -define(PRIORITY, 100).
+%% The keys by which a queue or a stream drops messages.
+-define(LIMITS, [<<"expires">>, <<"max-age">>, <<"max-length">>, <<"max-length-bytes">>, <<"message-ttl">>]).
 
 %% The policies to import. Leaving: the queues and exchanges. Changing: what the run may change or delete.
 -spec build_document(#{binary() => warren_topology_layout:layout()}, [warren_topology_document:item()],
@@ -28,11 +30,34 @@ build_document(Layouts, Leaving, Changing) ->
 -spec parse_item(warren_topology_document:item()) -> [{binary(), {warren_topology_layout:kind(), binary()}}].
 parse_item({Section, _} = Item) ->
     case {Section, warren_topology_document:path_parts(Item)} of
-        %% The policy for the queues of removed links takes over.
-        {<<"queues">>, [_, <<"warren.tee.", _/binary>>]} -> [];
-        {<<"queues">>, [Vhost, Name]} -> [{Vhost, {queue, Name}}];
+        {<<"queues">>, [Vhost, Name]} ->
+            case classify_queue(Name) of
+                %% The policy for the queues of removed links takes over.
+                shovel -> [];
+                _ -> [{Vhost, {queue, Name}}]
+            end;
         {<<"exchanges">>, [Vhost, Name]} -> [{Vhost, {exchange, Name}}];
         _ -> []
+    end.
+
+%% shovel: a shovel's outbound queue. copy: the stream or the outbound queue of a standby copy, which brokers
+%% may still store. After `warren.tee.` comes a region, which has no dot.
+-spec classify_queue(binary()) -> shovel | copy | other.
+classify_queue(<<"warren.tee.", Rest/binary>>) ->
+    case binary:split(Rest, <<".">>) of
+        [_, <<"shovel:", _/binary>>] -> shovel;
+        _ -> copy
+    end;
+classify_queue(<<"warren.copy.", _/binary>>) -> copy;
+classify_queue(_) -> other.
+
+%% Nothing feeds a standby copy any more, and it may have a lost region's only messages. So it loses its limits.
+-spec select_keys({warren_topology_layout:kind(), binary()}, warren_topology_document:object()) ->
+          warren_topology_document:object().
+select_keys({Kind, Name}, Keys) ->
+    case {Kind, classify_queue(Name)} of
+        {queue, copy} -> maps:without(?LIMITS, Keys);
+        _ -> Keys
     end.
 
 -spec build_policy(warren_topology_layout:layout(), warren_topology_layout:level(),
@@ -40,7 +65,7 @@ parse_item({Section, _} = Item) ->
                    [warren_topology_document:item()]) -> [warren_topology_document:object()].
 build_policy(#{vhost := Vhost} = Layout, Level, {Kind, Name} = Object, Changing) ->
     Own = warren_topology_layout:own_policy_name(Kind, Name),
-    Keys = warren_topology_layout:effective_definition(Layout, Level, Object),
+    Keys = select_keys(Object, warren_topology_layout:effective_definition(Layout, Level, Object)),
     [#{<<"vhost">> => Vhost, <<"name">> => Own, <<"pattern">> => warren_topology_document:exact_pattern(Name),
        <<"apply-to">> => <<(atom_to_binary(Kind))/binary, "s">>, <<"priority">> => ?PRIORITY,
        <<"definition">> => Keys}

@@ -16,10 +16,8 @@
 
 %% stale: declared earlier, and not now. queues: those that may go, each with what it needs; in a vhost that
 %% goes also those that applications declared. vhosts: likewise. policies: to import before the document.
-%% deadlines: of standby copies. kept: by the last run.
 -type plan() :: #{stale := [item()], queues := #{item() => [item()]}, vhosts := #{item() => [item()]},
-                  policies := warren_topology_document:document(), deadlines := #{item() => integer()},
-                  kept := warren_topology_kept:kept()}.
+                  policies := warren_topology_document:document()}.
 
 %% Only reads. It needs the policies as they are before the import. Before: what earlier documents declared.
 -spec plan_removals(warren_topology_http:client(), document(), [item()]) -> plan().
@@ -41,24 +39,8 @@ plan_removals(Client, Document, Before) ->
         ++ intersection([Item || {<<"exchanges">>, _} = Item <- Stale], all_dependencies(Queues)),
     Policies =
         warren_topology_own_policies:build_document(Layouts, Leaving, Before -- all_dependencies(Vhosts)),
-    Kept = warren_topology_kept:read(Client),
     #{stale => lists:usort(Stale ++ warren_topology_document:list_items(Policies)), queues => Queues,
-      vhosts => Vhosts, policies => Policies, kept => Kept,
-      deadlines => find_deadlines(InGoneVhosts, Layouts, Document, Kept)}.
-
-%% Without the application warren_copies, the stream of a copy is kept like any other.
--spec find_deadlines([item()], #{binary() => warren_topology_layout:layout()},
-                     document(), warren_topology_kept:kept()) ->
-          #{item() => integer()}.
-find_deadlines(Queues, Layouts, Document, Kept) ->
-    Now = os:system_time(second),
-    case code:ensure_loaded(warren_copies_topology) of
-        {module, Copies} ->
-            #{Item => Time || Item <- Queues, [Vhost, Name] <- [warren_topology_document:path_parts(Item)],
-                              Time <- [Copies:deadline(maps:get(Vhost, Layouts), Name, Document, Kept, Now)],
-                              Time =/= never};
-        {error, _} -> #{}
-    end.
+      vhosts => Vhosts, policies => Policies}.
 
 -spec queue_dependencies(#{binary() => warren_topology_layout:layout()}, item(), document()) -> [item()].
 queue_dependencies(Layouts, Queue, Document) ->
@@ -104,14 +86,11 @@ remove_rest(Client, #{stale := Stale, queues := Queues, vhosts := Vhosts} = Plan
 %% that it dead-letters to, which have fewer needs: it may yet turn out not to be empty.
 -spec remove_queues(warren_topology_http:client(), plan(), warren_topology_removal:logs(),
                     non_neg_integer()) -> reasons().
-remove_queues(Client, #{queues := Queues, deadlines := Deadlines}, Logs, Pause) ->
-    Copies = #{Item => {until, Time} || Item := Time <- Deadlines,
-                                        warren_topology_removal:remove_copy(Client, Item, Time) =:= kept},
-    Others = maps:without(maps:keys(Deadlines), Queues),
+remove_queues(Client, #{queues := Queues}, Logs, Pause) ->
     InUse = #{Item => in_use
-              || Item := _ <- Others, warren_topology_removal:check_removable(Client, Item, Logs) =:= kept},
-    Empty = lists:sort([{-length(Needs), Item} || Item := Needs <- Others, not is_map_key(Item, InUse)]),
-    remove_empty(Client, Queues, [Item || {_, Item} <- Empty], Logs, maps:merge(Copies, InUse), Pause).
+              || Item := _ <- Queues, warren_topology_removal:check_removable(Client, Item, Logs) =:= kept},
+    Empty = lists:sort([{-length(Needs), Item} || Item := Needs <- Queues, not is_map_key(Item, InUse)]),
+    remove_empty(Client, Queues, [Item || {_, Item} <- Empty], Logs, InUse, Pause).
 
 %% A deleted queue's worker for dead letters ends with it, and the queues that it published to note that in
 %% their logs, as they would a message. So these are judged anew once their logs are at rest.

@@ -1,8 +1,8 @@
 %% Deletes one object, except queues that hold messages or have consumers, and exchanges in use.
-%% Queues whose messages only wait for a copy are always deleted.
+%% Queues that hold only warren's own signals are always deleted.
 -module(warren_topology_removal).
 
--export([read_log_ends/2, check_removable/3, remove/2, remove/3, remove_copy/3, is_buffer/1]).
+-export([read_log_ends/2, check_removable/3, remove/2, remove/3, is_buffer/1]).
 
 -export_type([logs/0]).
 
@@ -41,20 +41,6 @@ remove(Client, {<<"exchanges">>, Path}, _) ->
 remove(Client, {<<"bindings">>, Encoded}, _) -> remove_binding(Client, Encoded);
 remove(Client, {_, Path}, _) -> delete(Client, Path).
 
-%% Deletes the stream of a standby copy once its time is over, in seconds since 1970.
--spec remove_copy(warren_topology_http:client(), warren_topology_document:item(), integer()) -> ok | kept.
-remove_copy(Client, {_, Path}, Deadline) ->
-    case os:system_time(second) >= Deadline of
-        true -> delete(Client, Path);
-        false ->
-            warren_topology_log:note(
-              "KEPT stream ~ts, the standby copy of a vhost that is no longer declared: it may "
-              "have messages that still wait in its source. The first 'warren up' after ~s "
-              "removes it.",
-              [Path, calendar:system_time_to_rfc3339(Deadline, [{offset, "Z"}])]),
-            kept
-    end.
-
 %% Whether a queue can go, with its type; or logs why it is kept.
 %%
 %% Keeps a queue that has messages, acknowledged or not, or consumers, or of which that is unknown. Its
@@ -84,16 +70,9 @@ check_removable(Client, {_, Path} = Item, Logs) ->
 -spec is_buffer(warren_topology_document:item()) -> boolean().
 is_buffer({_, Path}) -> is_buffer_name(lists:last(binary:split(Path, <<"/">>, [global]))).
 
-%% Queues of links: what waits for a standby copy, and the sign that it has a gap. The applications' queues
-%% have these messages too, and nobody else may read them. Likewise roles, heartbeats and the agents' probe.
-%% What waits for a shovel is kept: if the shovel comes back, it goes on. Names are percent-encoded; after the
-%% region, which has no dot, a shovel's has `shovel:`.
+%% Roles, heartbeats, the agents' probe, and the sign that a standby copy had a gap. A link's outbound queue is
+%% kept while it holds messages.
 -spec is_buffer_name(binary()) -> boolean().
-is_buffer_name(<<"warren.tee.", Rest/binary>>) ->
-    case binary:split(Rest, <<".">>) of
-        [_, <<"shovel%3A", _/binary>>] -> false;
-        _ -> true
-    end;
 is_buffer_name(<<"warren.holes.", _/binary>>) -> true;
 is_buffer_name(<<"warren.replication.", _/binary>>) -> true;
 is_buffer_name(<<"warren.role.", _/binary>>) -> true;

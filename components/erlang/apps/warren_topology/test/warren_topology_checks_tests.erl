@@ -45,21 +45,6 @@ queue_with_other_arguments_is_refused_test_() ->
      || Body <- [<<"{\"arguments\":{\"x-queue-type\":\"classic\"}}">>, <<"{\"arguments\":[]}">>,
                  <<"{\"arguments\":{\"x-queue-type\":\"quorum\",\"x-max-length\":1}}">>]].
 
-%% A stack whose copies are older has to be able to change its roles.
-legacy_outbound_queue_is_kept_test_() ->
-    Check = fun(Name, Arguments) ->
-                  Has = json:encode(#{<<"arguments">> => Arguments}),
-                  Path = "/api/queues/shop/" ++ binary_to_list(Name),
-                  {Client, Log} = warren_topology_fake:client(#{{get, Path} => {200, iolist_to_binary(Has)}}),
-                  Wanted = maps:put(<<"x-single-active-consumer">>, true, ?QUORUM),
-                  Queue = #{<<"vhost">> => <<"shop">>, <<"name">> => Name, <<"arguments">> => Wanted},
-                  ok = warren_topology_checks:check_immutable(Client, #{<<"queues">> => [Queue]}),
-                  warren_topology_fake:changed(Log)
-          end,
-    [?_assertEqual([], Check(<<"warren.tee.west.orders">>, ?QUORUM)),
-     ?_assertThrow({failed, _}, Check(<<"warren.tee.west.orders">>, #{})),
-     ?_assertThrow({failed, _}, Check(<<"orders">>, ?QUORUM))].
-
 %% `up` goes on: roles have to change whatever an object was made as.
 other_durability_only_warns_test_() ->
     Queue = {200, <<"{\"arguments\":{\"x-queue-type\":\"classic\"},\"auto_delete\":true,\"durable\":true}">>},

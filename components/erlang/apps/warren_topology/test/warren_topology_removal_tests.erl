@@ -24,17 +24,16 @@ a_queue_that_holds_something_stays_test_() ->
      ?_assertEqual({kept, []}, queue(<<"{\"type\":\"quorum\",\"consumers\":1}">>, Gone)),
      ?_assertEqual({kept, []}, queue(<<"{\"type\":\"classic\",\"messages\":2}">>, Gone))].
 
-%% These hold what others hold too, and nobody but a copy that is no more could drain them.
-buffer_of_a_copy_is_deleted_test_() ->
+only_queues_of_signals_are_deleted_with_messages_test_() ->
     [?_assertEqual({Told, Deleted}, named(Name))
-     || {Name, Told, Deleted} <- [{"warren.tee.west.orders", ok, 1},
+     || {Name, Told, Deleted} <- [{"warren.tee.west.orders", kept, 0},
                                   {"warren.holes.west.orders", ok, 1},
                                   {"warren.role.to.west", ok, 1}, {"warren.primary", ok, 1},
                                   {"warren.heartbeats", ok, 1}, {"warren.primaries", kept, 0},
                                   {"warren.copy.east.orders", kept, 0},
                                   {uri_string:quote("warren.tee.west.shovel:lab"), kept, 0},
-                                  {uri_string:quote("warren.tee.west.Shop.Paid:shovel:x"), ok, 1},
-                                  {"my.warren.tee.west.orders", kept, 0}]].
+                                  {"warren.leftovers.orders", kept, 0},
+                                  {"my.warren.role.to.west", kept, 0}]].
 
 named(Name) ->
     Path = "/api/queues/a%2Fb/" ++ Name,

@@ -5,7 +5,6 @@
 -import(warren_topology_fake_broker, [start/1, run/2, fill/4, names/2, find/3]).
 
 -define(SHOP, <<"shop">>).
--define(COPY, <<"warren.copy.west.orders">>).
 
 %% East's document without its vhost, and without these users.
 without(Users) ->
@@ -24,7 +23,7 @@ broker(Messages) ->
 an_empty_vhost_goes_in_one_run_test() ->
     Broker = broker(0),
     ok = run(Broker, without([])),
-    ?assertEqual({[], ["warren_declared", "warren_fence"]},
+    ?assertEqual({[], ["warren_declared", "warren_fence", "warren_replication"]},
                  {names(Broker, vhosts), names(Broker, 'global-parameters')}),
     #{<<"value">> := Remembered} = find(Broker, 'global-parameters', [<<"warren_declared">>]),
     ?assertEqual([<<"global_parameters">>, <<"users">>], maps:keys(Remembered)).
@@ -58,19 +57,22 @@ queues_of_applications_keep_the_vhost_only_with_messages_test_() ->
              ?assertEqual(Left, names(Broker, vhosts))
      end || {Messages, Left} <- [{0, []}, {1, ["shop"]}]].
 
-a_standby_keeps_the_copy_until_its_time_is_over_test() ->
-    Broker = broker(0),
-    Fence = warren_topology_fake_objects:json(#{name => warren_fence,
-                                                value => #{primary => west, epoch => 2, users => #{}}}),
-    Standby = (without([]))#{<<"global_parameters">> := [Fence]},
-    ok = run(Broker, Standby),
-    ?assertEqual(["shop/warren.copy.west.orders"], names(Broker, queues)),
-    ?assertMatch(#{<<"definition">> := #{<<"max-age">> := <<"86400s">>}},
-                 find(Broker, policies, [?SHOP, <<"warren.queue.", ?COPY/binary>>])),
-    Over = #{<<"/api/queues/shop/", ?COPY/binary>> => warren_topology_kept:encode_reason({until, 1})},
-    warren_topology_fake_broker:add(Broker, <<"global_parameters">>,
-                                    #{<<"name">> => <<"warren_kept">>, <<"value">> => Over}),
-    ok = run(Broker, Standby),
+standby_copies_keep_their_vhost_while_they_hold_messages_and_lose_their_limits_test() ->
+    {ok, Stored} = file:read_file("documents/definitions-with-copies.json"),
+    Broker = start(json:decode(Stored)),
+    Names = [<<"warren.copy.west.orders">>, <<"warren.tee.west.orders">>],
+    [fill(Broker, ?SHOP, Name, 3) || Name <- Names],
+    [begin
+         ok = run(Broker, without([])),
+         ?assertEqual(["shop/warren.copy.west.orders", "shop/warren.holes.west.orders",
+                       "shop/warren.tee.west.orders"], names(Broker, queues)),
+         ?assertEqual([[<<"stream-max-segment-size-bytes">>], [<<"overflow">>]],
+                      [maps:keys(map_get(<<"definition">>,
+                                         find(Broker, policies, [?SHOP, <<"warren.queue.", Name/binary>>])))
+                       || Name <- Names])
+     end || _ <- [first, second]],
+    [fill(Broker, ?SHOP, Name, 0) || Name <- Names],
+    ok = run(Broker, without([])),
     ?assertEqual([], names(Broker, vhosts)).
 
 the_job_recovers_from_a_deleted_permission_of_its_own_test_() ->
