@@ -8,7 +8,7 @@ from tests.brokers.cluster import make_bodies
 from tests.brokers.regions import run_regions
 from tests.brokers.waiting import wait_for_value, wait_until
 
-RELEASE = "47a6f509"
+RELEASE = "14edfc7e"
 
 _MOVE_LEADER = """
 {ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"orders">>)),

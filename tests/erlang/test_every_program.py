@@ -105,7 +105,7 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("opening", "stomp", "writer")),
     *(
         f"warren_replication_{name}"
-        for name in ("expiry", "order", "parameters", "parking", "role", "upgrade")
+        for name in ("expiry", "order", "parameters", "parking", "role")
     ),
 }
 """Modules that consist of calls to RabbitMQ and Ra; `tests/brokers` and the lab run them."""

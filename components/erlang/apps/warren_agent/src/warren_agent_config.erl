@@ -44,8 +44,8 @@
 
 -spec current() -> config().
 current() ->
-    warren_agent_cache:get(config, #{region => <<>>, queues => [], links => [], beats => [], certificates => [],
-                                     fence => unknown, backup => false}).
+    warren_agent_cache:get(config, #{region => <<>>, queues => [], links => [], beats => [],
+                                     certificates => [], fence => unknown, backup => false}).
 
 %% Returns unknown until a configuration has been read.
 -spec fence_config() -> unknown | off | fence().

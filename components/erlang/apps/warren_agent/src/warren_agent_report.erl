@@ -86,7 +86,8 @@ queue_rows(Cached, Now) ->
         is_integer(Time)].
 
 %% The page /state: JSON. Durations are in seconds, times in milliseconds since 1970. `warren status` ignores
-%% `warden` (the agent's name), `connected` and `feeds`, which are for people. The key `mark` holds a watermark.
+%% `warden` (the agent's name), `connected` and `feeds`, which are for people. The key `mark` holds a
+%% watermark.
 -spec render_state(report()) -> iodata().
 render_state(#{node := Node, name := Name, links := Links, queues := Queues, last_clocks := Clocks,
                fence := Fence, fence_failure := Failure, inventory := Inventory} = Report) ->

@@ -40,7 +40,8 @@ a_heartbeat_through_the_default_exchange_does_not_count_test() ->
 
 the_latest_is_kept_and_all_is_acknowledged_test() ->
     Hear = fun({Tag, Time}, {_, Consume, _} = Before) ->
-                   hear(delivery(Consume, Tag, warren_agent_heartbeat:message_type(), heartbeat(Time)), Before)
+                   hear(delivery(Consume, Tag, warren_agent_heartbeat:message_type(), heartbeat(Time)),
+                        Before)
            end,
     _ = lists:foldl(Hear, listening(), [{1, 500}, {2, 700}, {3, 600}]),
     ?assertMatch(#{time := 700, arrived := 100_000}, warren_agent_cache:get(?KEY, none)),

@@ -83,7 +83,8 @@ measurement_is_reported_only_while_active_test_() ->
               {ok, _} = warren_agent_worker:start_link(warren_agent_quorum_members, 60_000,
                                                        warren_agent_fake:context(none)),
               Measured = fun Until() ->
-                                 case warren_agent_worker:last_measurement(warren_agent_quorum_members, none) of
+                                 case warren_agent_worker:last_measurement(warren_agent_quorum_members,
+                                                                           none) of
                                      none -> timer:sleep(10), Until();
                                      Found -> Found
                                  end

@@ -1,7 +1,7 @@
 %% Brings what the stack declares for all regions to a standby that has missed an update.
 %%
-%% A region exports each of these shared objects once more, under the key [<<"declared">>, Section, Path],
-%% which earlier releases pass over. Section and path are as in `warren_declared`. The standby lists its
+%% A region exports each of these shared objects once more, under the key [<<"declared">>, Section, Path].
+%% Section and path are as in `warren_declared`. The standby lists its
 %% copies there too, so that its next topology job deletes those that the stack has dropped since.
 -module(warren_replication_declared).
 

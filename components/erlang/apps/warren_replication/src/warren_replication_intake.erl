@@ -60,9 +60,6 @@ write_parts(Received, #intake{source = Source, session = Session, commands = Cou
     Intake#intake{commands = Count + length(Commands), orphans = Orphans}.
 
 -spec list_commands(map()) -> [tuple()].
-list_commands(#{version := 1, batches := Batches, cluster := Cluster} = Part) ->
-    [{append, maps:remove(marks, Batch#{cluster => Cluster})} || Batch <- Batches]
-        ++ [{commit, maps:with([cluster, removed, taken, definitions, complete_until, clock_offset], Part)}];
 list_commands(#{batches := Batches, cluster := Cluster} = Part) ->
     lists:append([cut_batch(mark_undecodable(Batch#{cluster => Cluster})) || Batch <- Batches])
         ++ [{commit, maps:with([cluster, removed, taken, definitions, complete_until, clock_offset, marks,

@@ -3,7 +3,7 @@
 %% Each is observed at its leader: a follower may not have applied a message that was confirmed already.
 -module(warren_replication_logs).
 
--export([observe/1, read/3, read_batches/3]).
+-export([observe/1, read/3]).
 %% Called in other brokers of the region.
 -export([observe_here/1, read_here/3]).
 

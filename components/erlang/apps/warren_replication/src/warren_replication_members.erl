@@ -40,10 +40,7 @@ stop_system() ->
 -spec run() -> no_return().
 run() ->
     _ = case {has_member(), warren_replication_store:is_leader()} of
-            {true, true} ->
-                warren_replication_upgrade:yield_to_old_broker(),
-                warren_replication_store:is_leader()
-                    andalso change(plan_change(list_members(), ask_brokers(has_member)));
+            {true, true} -> change(plan_change(list_members(), ask_brokers(has_member)));
             {true, false} -> _ = restart_member(), form_store();
             {false, _} -> form_store()
         end,

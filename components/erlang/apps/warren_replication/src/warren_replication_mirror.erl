@@ -65,9 +65,6 @@ ends_with_own_chunk(Writer) ->
 append({Writer, _} = Stream, Mode, Messages) ->
     try erpc:call(node(Writer), ?MODULE, append_here, [Stream, Mode, Messages])
     catch
-        error:{exception, undef, [{?MODULE, _, _, _} | _]} ->
-            warren_replication_upgrade:yield_to(node(Writer)),
-            exit(not_upgraded);
         error:{exception, Reason, _} -> exit(Reason);
         error:{erpc, _} -> exit(no_leader)
     end.
@@ -85,7 +82,8 @@ append_here({Writer, _} = Stream, Mode, Messages) ->
     warren_replication_writer:await_commit({Writer, Chunk}, ?CONFIRM_TIMEOUT),
     Count.
 
-%% A region of 0.9.0 or earlier sends no Bloom filter, and only the filter values of AMQP's messages.
+%% An entry that 0.9.0 or earlier has stored has no Bloom filter, and only the filter values of AMQP's
+%% messages.
 -spec to_entry(noted()) -> entry().
 to_entry({{Index, _, {Producer, At, Values, Message}}, Notes}) ->
     Filter = case Notes of

@@ -116,21 +116,18 @@ prepare_stream(#{vhost := Vhost, name := Name}, Jump, Ends) ->
     case warren_replication_queues:find(Vhost, Name) of
         #{type := stream, member := {Writer, _} = Member} ->
             case Ends =/= unknown andalso has_reached(Writer, maps:get({Vhost, Name}, Ends, 0)) of
-                true -> prepare_at(Member, Name, stay);
-                false -> prepare_at(Member, Name, Jump)
+                true -> prepare_at(Member, stay);
+                false -> prepare_at(Member, Jump)
             end;
         _ -> ok
     end.
 
--spec prepare_at({pid(), node()}, Name :: binary(), step()) -> ok.
-prepare_at({Writer, Node} = Member, Name, Step) ->
+-spec prepare_at({pid(), node()}, step()) -> ok.
+prepare_at({Writer, Node} = Member, Step) ->
     try erpc:call(Node, ?MODULE, prepare_here, [Writer, Step], ?TIMEOUT)
     catch
         error:{exception, function_clause, [{?MODULE, prepare_here, _, _} | _]} when tuple_size(Step) =:= 3 ->
-            prepare_at(Member, Name, {jump, element(2, Step)});
-        error:{exception, undef, [{?MODULE, _, _, _} | _]} ->
-            logger:warning("warren_replication: stream ~0tp keeps its offsets: ~ts",
-                           [Name, warren_replication_reasons:describe(not_upgraded)])
+            prepare_at(Member, {jump, element(2, Step)})
     end.
 
 %% Releases up to 0.9.0 copied messages without the gaps between them. A new leader may know of less than the

@@ -12,7 +12,7 @@
 %% The record of each owner whose job has run in this region, after its revision.
 -type owners() :: [{Revision :: map(), Record :: map()}].
 
-%% Its key among a region's definitions. Earlier releases pass over it.
+%% Its key among a region's definitions.
 -define(KEY, [<<"revision">>, <<"owners">>]).
 
 -spec read() -> owners().

@@ -1,12 +1,12 @@
 %% The messages of a batch, on the wire and in the store. Pure.
 %%
 %% In format 2 each message is a term of its own, so that one which a region can't decode spoils no other.
-%% Format 1 is one term with all of them.
+%% Format 1, which a store may still hold, is one term with all of them.
 %%
-%% A stream's message may have notes: a second term behind its own, which releases up to 0.9.0 do not see.
+%% A stream's message may have notes: a second term behind its own.
 -module(warren_replication_payload).
 
--export([encode/1, encode_noted/1, join/1, split/1, decode/1, decode_notes/1, decode_term/1, to_format_1/1]).
+-export([encode/1, encode_noted/1, join/1, split/1, decode/1, decode_notes/1, decode_term/1]).
 
 -export_type([message/0, encoded/0, stream_entry/0, notes/0]).
 
@@ -92,11 +92,6 @@ is_note(_, _) -> false.
 is_tracked({{Type, <<Name/binary>>}, Value}) when Type =:= offset; Type =:= sequence ->
     byte_size(Name) < 256 andalso is_integer(Value) andalso Value >= 0 andalso Value < 1 bsl 64;
 is_tracked(_) -> false.
-
-%% Only for what this region has encoded itself.
--spec to_format_1(binary()) -> binary().
-to_format_1(Payload) ->
-    term_to_binary([{Index, Time, binary_to_term(Data)} || {Index, Time, Data} <- split(Payload)]).
 
 %% Decodes a term of another region, which may create no atom and hold no function. A compressed one (tag 80)
 %% could unpack to any size.

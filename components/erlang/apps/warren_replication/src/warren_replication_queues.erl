@@ -3,8 +3,6 @@
 
 -export([list/1, list_streams/1, find/2, find_leader/1, is_current/1, renew_id/2, mark_opaque/1, add_return/2,
          read_live/1]).
-%% Called by brokers of the region that still run the plugin of format 1.
--export([poll_here/1, read_here/4, inspect/1]).
 
 -export_type([queue/0, member/0, return/0]).
 
@@ -147,12 +145,3 @@ list_live(Member) ->
     %% An error in a consistent query would end the queue's process, so that one only waits for the majority.
     {ok, _, Leader} = ra:consistent_query(Member, {erlang, is_tuple, []}, ?TIMEOUT),
     element(2, warren_replication_fifo:query(Leader, list_live, [], ?TIMEOUT)).
-
--spec poll_here(list()) -> list().
-poll_here(Items) -> warren_replication_upgrade:poll_queues(Items).
-
--spec read_here(member(), ranges(), non_neg_integer(), integer()) -> warren_replication_logs:result().
-read_here(Member, Wanted, _, Budget) -> warren_replication_upgrade:read_queue(Member, Wanted, Budget).
-
--spec inspect(tuple()) -> {list(), non_neg_integer()}.
-inspect(State) -> warren_replication_upgrade:inspect_queue(State).

@@ -36,7 +36,7 @@ explain(undecodable) ->
 explain({unknown_exchange_type, Type}) ->
     ["this region has no exchanges of type ", Type, ". Enable their plugin in broker.plugins"];
 explain(not_upgraded) ->
-    "a broker of this region has not been restarted since the upgrade. Run `up` to its end";
+    "its new store waits until each broker of this region has answered once";
 explain(Reason) when Reason =:= no_leader; Reason =:= no_confirms ->
     "no leader answers. Check that a majority of the brokers runs";
 explain({store_unavailable, _}) ->

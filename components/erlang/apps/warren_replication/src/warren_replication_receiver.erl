@@ -1,23 +1,20 @@
 %% Receives what is new in one other region's queues, over a link's AMQPS connection, and has it stored.
 %%
-%% It gives credit for what it has taken in, so a slow store slows the sender down. A sender of version 1 is
-%% asked for each part.
+%% It gives credit for what it has taken in, so a slow store slows the sender down.
 -module(warren_replication_receiver).
 
 -export([run/2]).
 
 -import(warren_replication_clock, [now_ms/0]).
 
-%% version: none before the first part. upgraded: whether the store can take parts of version 2. number: that
-%% of the next part. chunks: what has come of it, and how many bytes are missing. parts: those that are not
-%% stored yet, the newest first, with their bytes. asked: the time of the last request, by the wall clock.
+%% number: that of the next part. chunks: what has come of it, and how many bytes are missing. parts: those
+%% that are not stored yet, the newest first, with their bytes.
 %% received: the connection's bytes at the last look; none if a chunk has come since.
 -record(receiver, {source :: binary(), config :: warren_replication_config:config(),
                    channel :: warren_replication_amqp:channel(), session :: binary(),
-                   intake :: warren_replication_intake:intake(), version = none :: none | 1 | 2,
-                   upgraded :: boolean(), number = 1 :: pos_integer(), stored = 0 :: non_neg_integer(),
-                   credit :: warren_replication_credit:credit(), heard :: integer(), asked = 0 :: integer(),
-                   received = none :: none | non_neg_integer(),
+                   intake :: warren_replication_intake:intake(), number = 1 :: pos_integer(),
+                   stored = 0 :: non_neg_integer(), credit :: warren_replication_credit:credit(),
+                   heard :: integer(), received = none :: none | non_neg_integer(),
                    chunks = {[], 0} :: {[binary()], non_neg_integer()},
                    parts = {[], 0} :: {[map()], non_neg_integer()}}).
 
@@ -35,7 +32,19 @@
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
 run(Source, #{peers := Peers} = Config) ->
+    await_upgrade(now_ms() + ?TIMEOUT),
     receive_chunks(use_channel(Source, Config, warren_replication_amqp:connect(maps:get(Source, Peers)))).
+
+%% A new store can take parts only once Ra has upgraded its state machine.
+-spec await_upgrade(Deadline :: integer()) -> ok.
+await_upgrade(Deadline) ->
+    case warren_replication_store:is_upgraded() of
+        true -> ok;
+        false ->
+            now_ms() < Deadline orelse exit(not_upgraded),
+            timer:sleep(?LOOK_EVERY),
+            await_upgrade(Deadline)
+    end.
 
 -spec use_channel(binary(), warren_replication_config:config(), warren_replication_amqp:channel()) ->
           #receiver{}.
@@ -47,12 +56,11 @@ use_channel(Source, Config, Channel) ->
           #receiver{}.
 open_session(Source, Config, Channel) ->
     Session = binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
-    Upgraded = warren_replication_store:is_upgraded(),
     {Stored, Intake} = warren_replication_intake:open(Source, Session, Config),
     send_request(Stored#{cluster => rabbit_nodes:persistent_cluster_id()},
                  #receiver{source = Source, config = Config, channel = Channel, session = Session,
-                           intake = Intake, upgraded = Upgraded,
-                           credit = warren_replication_credit:new(now_ms()), heard = now_ms()}).
+                           intake = Intake, credit = warren_replication_credit:new(now_ms()),
+                           heard = now_ms()}).
 
 -spec reopen_session(#receiver{}) -> #receiver{}.
 reopen_session(#receiver{source = Source, config = Config, channel = Channel}) ->
@@ -106,21 +114,21 @@ end_silence(#receiver{source = Source, config = #{peers := Peers} = Config, chan
 %% an empty request, which changes no session, and a sender answers in order. So if the probe is answered
 %% first, the request never will be.
 -spec probe_sender(#receiver{}) -> #receiver{}.
-probe_sender(#receiver{heard = Heard, version = Version} = Receiver) ->
+probe_sender(#receiver{heard = Heard, session = Session, number = Number} = Receiver) ->
     now_ms() - Heard < ?TIMEOUT orelse exit(no_reply),
-    case Version of
-        2 -> send_request(#{}, Receiver);
-        _ ->
-            publish(<<(name_request(Receiver))/binary, "-probe">>, <<>>, Receiver),
-            Receiver
+    case Number of
+        1 ->
+            publish(<<Session/binary, "-probe">>, <<>>, Receiver),
+            Receiver;
+        _ -> send_request(#{}, Receiver)
     end.
 
+%% All parts answer the first request, whose correlation id is the session.
 -spec handle_chunk(undefined | binary(), binary(), #receiver{}) -> #receiver{}.
-handle_chunk(Correlation, Body, #receiver{version = Version} = Receiver) ->
-    Name = name_request(Receiver),
+handle_chunk(Correlation, Body, #receiver{session = Session, number = Number} = Receiver) ->
     case Correlation of
-        Name -> add_chunk(Body, Receiver#receiver{heard = now_ms()});
-        <<Name:(byte_size(Name))/binary, "-probe">> when Version =/= 2 -> reopen_session(Receiver);
+        Session -> add_chunk(Body, Receiver#receiver{heard = now_ms()});
+        <<Session:(byte_size(Session))/binary, "-probe">> when Number =:= 1 -> reopen_session(Receiver);
         _ -> Receiver
     end.
 
@@ -138,18 +146,10 @@ add_chunk(<<Left:64, Chunk/binary>>, #receiver{chunks = {Chunks, Missing}, credi
 add_chunk(_, Receiver) -> reopen_session(Receiver).
 
 -spec add_part(binary(), #receiver{}) -> #receiver{}.
-add_part(Binary, #receiver{number = Number, parts = {Parts, Bytes}, upgraded = Upgraded} = Receiver) ->
-    Size = byte_size(Binary),
+add_part(Binary, #receiver{number = Number, parts = {Parts, Bytes}} = Receiver) ->
     case warren_replication_wire:decode_part(Binary) of
-        #{version := 2, number := Number} = Part when Upgraded ->
-            Receiver#receiver{version = 2, number = Number + 1, parts = {[Part | Parts], Bytes + Size}};
-        #{version := 1} = Part when Receiver#receiver.version =/= 2 ->
-            Dated = {[Part#{clock => Receiver#receiver.asked}], Size},
-            Stored = store_parts(Receiver#receiver{version = 1, number = Number + 1, parts = Dated}),
-            case warren_replication_store:is_upgraded() of
-                Upgraded -> send_request(#{}, Stored);
-                _ -> reopen_session(Stored)
-            end;
+        #{number := Number} = Part ->
+            Receiver#receiver{number = Number + 1, parts = {[Part | Parts], Bytes + byte_size(Binary)}};
         _ -> reopen_session(Receiver)
     end.
 
@@ -163,8 +163,8 @@ store_parts(#receiver{parts = {Parts, _}, intake = Intake} = Receiver) ->
     end.
 
 -spec give_credit(#receiver{}) -> #receiver{}.
-give_credit(#receiver{version = Version, credit = Credit} = Receiver) ->
-    case Version =:= 2 andalso warren_replication_credit:is_due(now_ms(), Credit) of
+give_credit(#receiver{number = Number, credit = Credit} = Receiver) ->
+    case Number > 1 andalso warren_replication_credit:is_due(now_ms(), Credit) of
         true -> send_request(#{}, Receiver);
         false -> Receiver
     end.
@@ -174,18 +174,10 @@ send_request(Fields, #receiver{source = Source, session = Session, number = Numb
     Budget = case rabbit_alarm:get_alarms() of [] -> ?BUDGET; _ -> 0 end,
     warren_replication_status:update({replica, Source}, #{paused => Budget =:= 0}),
     {Granted, Credit} = warren_replication_credit:grant(now_ms(), Receiver#receiver.credit),
-    Clock = os:system_time(millisecond),
-    Request = maps:merge(Fields#{session => Session, number => Number, budget => Budget, clock => Clock,
-                                 stored => Receiver#receiver.stored},
-                         case Receiver#receiver.upgraded of true -> #{credit => Granted}; false -> #{} end),
-    publish(name_request(Receiver), warren_replication_wire:encode_request(Request), Receiver),
-    Receiver#receiver{credit = Credit, asked = Clock}.
-
-%% Returns the correlation id. In version 2 all parts answer the first request.
--spec name_request(#receiver{}) -> binary().
-name_request(#receiver{session = Session, version = 1, number = Number}) ->
-    <<Session/binary, "-", (integer_to_binary(Number))/binary>>;
-name_request(#receiver{session = Session}) -> Session.
+    Request = Fields#{session => Session, number => Number, budget => Budget, credit => Granted,
+                      clock => os:system_time(millisecond), stored => Receiver#receiver.stored},
+    publish(Session, warren_replication_wire:encode_request(Request), Receiver),
+    Receiver#receiver{credit = Credit}.
 
 -spec publish(binary(), binary(), #receiver{}) -> ok.
 publish(Correlation, Body, #receiver{config = #{region := Region}, channel = Channel}) ->

@@ -25,19 +25,10 @@ run(#{synchronous := #{timeout := Timeout}}) ->
 follow_gate(Patience) ->
     Gate = receive
                {gate, Announced} -> Announced
-           after Patience -> case has_outdated_leader() of true -> open; false -> all end
+           after Patience -> all
            end,
     true = ets:insert(?MODULE, {gate, Gate}),
     follow_gate(Patience).
-
-%% In a rolling upgrade the synchronizer may be of a release that announces nothing.
--spec has_outdated_leader() -> boolean().
-has_outdated_leader() ->
-    try warren_replication_store:leader() of
-        {_, Node} -> rpc:call(Node, erlang, whereis, [?MODULE], ?TIMEOUT) =:= undefined
-    catch
-        exit:no_leader -> false
-    end.
 
 -spec announce(gate()) -> ok.
 announce(Gate) ->

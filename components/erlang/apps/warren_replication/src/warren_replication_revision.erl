@@ -17,7 +17,7 @@ read() ->
     catch error:_ -> #{}
     end.
 
-%% Returns its key among a region's definitions. Earlier releases pass over it.
+%% Returns its key among a region's definitions.
 -spec key() -> warren_replication_definitions:key().
 key() -> [<<"revision">>, <<"1">>].
 

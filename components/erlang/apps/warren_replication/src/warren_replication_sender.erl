@@ -1,6 +1,6 @@
 %% Sends one other region what is new in this one, for as many bytes as it has given credit.
 %%
-%% Parts go by direct reply-to, and pass no queue. A receiver of version 1 gets one part for each request.
+%% Parts go by direct reply-to, and pass no queue.
 %%
 %% It never waits for a queue itself. Other processes run the jobs of its passes over all queues, and those of
 %% the queues that confirms wait for (warren_replication_express).
@@ -16,7 +16,7 @@
 %% request: the last one, which came at `asked`. parts, bytes: all that were sent, the last at `sent`.
 %% busy: when there last was news. began, resume: the start of the last pass and of the next one. due: when
 %% the demands have to be looked at. id: tells its jobs from an earlier stream's.
--record(stream, {session :: warren_replication_session:session(), version :: 1 | 2, address :: tuple(),
+-record(stream, {session :: warren_replication_session:session(), address :: tuple(),
                  request :: request(), asked :: time(), parts = 0 :: non_neg_integer(),
                  bytes = 0 :: non_neg_integer(), sent :: time(), busy :: time(), began :: time(),
                  resume :: time() | running, due = never :: time() | never, id = make_ref() :: reference(),
@@ -118,7 +118,7 @@ acknowledge_request(Tag, Sender) -> Sender#sender{unacknowledged = Tag}.
 
 %% A receiver without a budget stores no message.
 -spec add_demand(warren_replication_demands:demand(), #sender{}) -> #sender{}.
-add_demand(Demand, #sender{stream = #stream{version = 2, request = #{budget := Budget}} = Stream} = Sender)
+add_demand(Demand, #sender{stream = #stream{request = #{budget := Budget}} = Stream} = Sender)
   when Budget > 0 ->
     Demands = warren_replication_demands:add(Demand, Stream#stream.demands),
     Sender#sender{stream = Stream#stream{demands = Demands, due = now_ms()}};
@@ -132,36 +132,23 @@ find_pause(#stream{asked = Asked, due = Due, resume = Resume} = Stream) ->
     max(0, lists:min([Asked + ?ABANDONED, Due, NextPass]) - now_ms()).
 
 -spec count_credit(#stream{}) -> integer().
-count_credit(#stream{version = 2, request = #{credit := Credit}, bytes = Bytes}) -> Credit - Bytes;
-count_credit(#stream{version = 1}) -> 0.
+count_credit(#stream{request = #{credit := Credit}, bytes = Bytes}) -> Credit - Bytes.
 
 -spec handle_request(invalid | request(), tuple(), #sender{}) -> #sender{}.
 handle_request(#{number := 1, cursors := _} = Request, Address, #sender{stream = Stream} = Sender) ->
-    case is_superseded(Request, Stream)
-        orelse {is_map_key(credit, Request) andalso warren_replication_store:is_upgraded(), Request} of
+    case is_superseded(Request, Stream) orelse {upgraded, warren_replication_store:is_upgraded()} of
         true -> Sender;
-        {true, _} -> open_stream(2, Request, Address, close_stream(Sender));
-        %% This region has gone back to before its upgrade, and version 1 could not say so.
-        {false, #{checkpoint := {_, _}}} -> send_reset(Address, Sender);
-        {false, _} -> open_stream(1, Request, Address, close_stream(Sender))
+        {upgraded, true} -> open_stream(Request, Address, close_stream(Sender));
+        %% A new store keeps no checkpoint yet. The receiver asks again.
+        {upgraded, false} -> send_reset(Address, Sender)
     end;
-handle_request(#{session := Id, credit := _} = Request, _,
-               #sender{stream = #stream{version = 2, request = #{session := Id}} = Stream} = Sender) ->
+handle_request(#{session := Id} = Request, _,
+               #sender{stream = #stream{request = #{session := Id}} = Stream} = Sender) ->
     {Met, Open} = warren_replication_demands:take_stored(maps:get(stored, Request, 0), Stream#stream.demands),
     warren_replication_synchronizer:report_stored(Sender#sender.peer, Met),
     report_receipt(maps:get(stored, Request, 0), Sender),
     Now = now_ms(),
     Sender#sender{stream = Stream#stream{request = Request, asked = Now, demands = Open, due = Now}};
-handle_request(#{session := Id, number := Number} = Request, Address,
-               #sender{stream = #stream{version = 1, request = #{session := Id}} = Stream} = Sender)
-  when Number =:= Stream#stream.parts + 1 ->
-    case is_map_key(credit, Request) andalso warren_replication_store:is_upgraded() of
-        true -> send_reset(Address, Sender);
-        false ->
-            report_receipt(Number - 1, Sender),
-            answer(Sender#sender{stream = Stream#stream{request = Request, asked = now_ms(),
-                                                        address = Address}})
-    end;
 handle_request(_, Address, Sender) -> send_reset(Address, Sender).
 
 %% warren_replication_mirror waits for it.
@@ -183,11 +170,11 @@ send_reset(Address, #sender{channel = Channel} = Sender) ->
     warren_replication_amqp:reply(Channel, Address, warren_replication_wire:encode_reset()),
     Sender.
 
--spec open_stream(1 | 2, request(), tuple(), #sender{}) -> #sender{}.
-open_stream(Version, Request, Address, #sender{peer = Peer, config = Config} = Sender) ->
+-spec open_stream(request(), tuple(), #sender{}) -> #sender{}.
+open_stream(Request, Address, #sender{peer = Peer, config = Config} = Sender) ->
     Now = now_ms(),
-    Stream = #stream{session = warren_replication_session:open(Peer, Version, Request, Config),
-                     version = Version, address = Address, request = Request, asked = Now, sent = Now,
+    Stream = #stream{session = warren_replication_session:open(Peer, Request, Config),
+                     address = Address, request = Request, asked = Now, sent = Now,
                      busy = Now, began = Now, resume = Now, demands = warren_replication_demands:new(),
                      express = warren_replication_express:new(Config)},
     answer(Sender#sender{stream = Stream}).
@@ -306,7 +293,6 @@ offer_part(#{complete_until := Complete} = Part, IsDue, Channel, #stream{bytes =
     Next.
 
 -spec find_budget(#stream{}) -> non_neg_integer().
-find_budget(#stream{version = 1, request = #{budget := Budget}}) -> min(Budget, 4 * ?PART);
 find_budget(#stream{request = #{budget := Budget}} = Stream) ->
     lists:min([Budget, ?PART, max(1, count_credit(Stream))]).
 
@@ -319,10 +305,10 @@ choose_interval(_, _) -> ?IDLE_INTERVAL.
 -spec send_part(map(), warren_replication_amqp:channel(), #stream{}) -> #stream{}.
 send_part(Part, Channel, #stream{request = Request, asked = Asked, parts = Parts, bytes = Bytes} = Stream) ->
     Times = #{Key => Time - Asked || Key := Time <- maps:with([complete_until, acknowledged_until], Part)},
-    Whole = maps:merge(Part, Times#{number => Parts + 1, clock => maps:get(clock, Request, 0),
+    Whole = maps:merge(Part, Times#{number => Parts + 1, clock => map_get(clock, Request),
                                     now => os:system_time(millisecond),
                                     epoch => warren_replication_role:read_epoch()}),
-    Encoded = warren_replication_wire:encode_part(Stream#stream.version, Whole),
+    Encoded = warren_replication_wire:encode_part(Whole),
     warren_replication_amqp:reply(Channel, Stream#stream.address, Encoded),
     Receipt = warren_replication_receipt:record_part({Parts + 1, maps:get(complete_until, Part)},
                                                      warren_replication_status:read_directive(), now_ms(),

@@ -1,7 +1,7 @@
 %% Makes the parts of one receiver's session: its feed's messages, with what else has changed in the region.
 -module(warren_replication_session).
 
--export([open/4, begin_pass/1, continue_pass/3, take_part/1, get_feed/1, put_feed/2, close/1]).
+-export([open/3, begin_pass/1, continue_pass/3, take_part/1, get_feed/1, put_feed/2, close/1]).
 
 -export_type([session/0]).
 
@@ -13,7 +13,7 @@
 %% claims: the version of the last ones.
 %% checked: when the checkpoint last advanced. rewound: whether the receiver is yet to get a checkpoint of the
 %% new series.
--record(session, {peer :: binary(), version :: 1 | 2, feed :: warren_replication_feed:feed(),
+-record(session, {peer :: binary(), feed :: warren_replication_feed:feed(),
                   definitions = none :: none | warren_replication_definitions:export(),
                   claims = unread :: term(), due = [] :: [{time(), map()}],
                   checkpoint :: none | warren_replication_checkpoint:checkpoint(), checked :: time(),
@@ -23,19 +23,13 @@
 %% Milliseconds between two checkpoints while only messages are sent. Their stamps cover the time in between.
 -define(CHECKPOINTS, 1000).
 
--spec open(binary(), 1 | 2, warren_replication_wire:request(), warren_replication_config:config()) ->
-          session().
-open(Peer, Version, Request, Config) ->
-    Received = maps:get(checkpoint, Request, none),
-    {Rewound, Checkpoint} = case Version of
-                                1 -> {false, none};
-                                2 -> warren_replication_checkpoint:resume(Peer, Received)
-                            end,
+-spec open(binary(), warren_replication_wire:request(), warren_replication_config:config()) -> session().
+open(Peer, Request, Config) ->
+    {Rewound, Checkpoint} = warren_replication_checkpoint:resume(Peer, maps:get(checkpoint, Request, none)),
     _ = Rewound andalso
         logger:warning("warren_replication: this region's data is older than what ~ts has of it", [Peer]),
-    #session{peer = Peer, version = Version,
-             feed = warren_replication_feed:new(Peer, Request, Rewound, Config), checkpoint = Checkpoint,
-             checked = warren_replication_progress:long_ago(), rewound = Rewound}.
+    #session{peer = Peer, feed = warren_replication_feed:new(Peer, Request, Rewound, Config),
+             checkpoint = Checkpoint, checked = warren_replication_progress:long_ago(), rewound = Rewound}.
 
 -spec close(session()) -> ok.
 close(#session{feed = Feed}) -> warren_replication_feed:stop(Feed).
@@ -95,8 +89,6 @@ add_claims(Unchanged) -> Unchanged.
 add_definitions({#{export := Export} = Part, #session{definitions = Told} = Session})
   when Export =:= none; Export =:= Told ->
     {Part, Session};
-add_definitions({#{export := Export} = Part, #session{version = 1} = Session}) ->
-    {Part#{definitions => Export}, Session#session{definitions = Export}};
 add_definitions({#{export := #{serving := Epoch, objects := New} = Export} = Part, Session}) ->
     {Extent, Old} = case Session of
                         #session{definitions = #{objects := Told}} -> {changes, Told};
@@ -111,7 +103,6 @@ add_definitions({#{export := #{serving := Epoch, objects := New} = Export} = Par
 
 %% A receiver keeps its old checkpoint until it has been told of all that this region lacks.
 -spec add_checkpoint([warren_replication_wire:id()], {map(), session()}) -> {map(), session()}.
-add_checkpoint(_, {Part, #session{version = 1} = Session}) -> {Part, Session};
 add_checkpoint(Unverified,
                {#{batches := Batches} = Part, #session{peer = Peer, checked = Checked} = Session}) ->
     IsDue = case Session of

@@ -7,8 +7,6 @@
 
 -export([observe/2, read_batches/4, return_entries/2, is_stream/1, is_producer/1, read_origin/2,
          choose_origin/3]).
-%% Called by brokers of the region that still run the plugin of format 1.
--export([read_here/4]).
 
 -export_type([reader/0]).
 
@@ -76,11 +74,6 @@ return_entries(#{vhost := Vhost, name := Name}, {Region, Id, After}) ->
             is_map(warren_replication_queues:add_return(Stream, {Region, Id, After, Until}));
         _ -> false
     end.
-
--spec read_here(map(), warren_replication_ranges:ranges(), integer(), reader()) ->
-          warren_replication_logs:result().
-read_here(Stream, Wanted, Budget, Reader) ->
-    warren_replication_upgrade:read_stream(Stream, Wanted, Budget, Reader).
 
 %% Reads from the first of these indexes until a budget of bytes is spent. A batch that ends with indexes that
 %% the reader does not get ends with a placeholder, so that it does not ask for them again. One that tells the

@@ -1,8 +1,8 @@
 %% Gives a converted queue the timeouts of a classic one: a consumer may hold a message for any time, and
 %% loses it as soon as its broker is gone. A policy or an argument that sets either timeout stays in force.
 %%
-%% Only a queue's arguments and policies reach basic.get. New arguments would fail the declarations through
-%% brokers of an earlier release, so the keys go into the record's copy of its operator policy, which is
+%% Only a queue's arguments and policies reach basic.get. Stored queues lack such arguments, and their
+%% declarations would fail. So the keys go into the record's copy of its operator policy, which is
 %% neither compared nor exported. RabbitMQ resets that copy when a policy of the vhost changes.
 -module(warren_replication_timeouts).
 

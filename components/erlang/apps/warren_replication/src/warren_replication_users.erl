@@ -9,7 +9,7 @@
 -export_type([user/0]).
 
 %% One that the stack declares has the key <<"fenced">> between regions. The agent has its limits, so it needs
-%% no tag. The key is no atom, since an earlier release would not decode that.
+%% no tag.
 -type user() :: #{password_hash := binary(), hashing_algorithm := atom(), tags := [binary()],
                   limits := #{binary() => integer()}, binary() => boolean()}.
 

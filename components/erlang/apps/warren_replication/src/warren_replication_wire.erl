@@ -1,11 +1,11 @@
-%% What regions send each other, versions 1 and 2: Erlang terms, which are checked as input. Pure.
+%% What regions send each other, version 2: Erlang terms, which are checked as input. Pure.
 %%
-%% A request of version 2 is one of version 1 with a field that an old sender passes over, so the first part
-%% tells which version a session has. The decoders raise {invalid, Field}, and nothing else.
+%% A request and a reset have the tag 1, and a request has some fields in a term of their own: brokers of
+%% warren 0.11.0 read them so. The decoders raise {invalid, Field}, and nothing else.
 -module(warren_replication_wire).
 
--export([encode_request/1, decode_request/1, encode_reset/0, encode_part/2, decode_part/1, downgrade_batch/1,
-         has_news/1, largest_part/0]).
+-export([encode_request/1, decode_request/1, encode_reset/0, encode_part/1, decode_part/1, has_news/1,
+         largest_part/0]).
 
 -export_type([request/0, part/0, batch/0, definitions/0, id/0, last_indexes/0]).
 
@@ -23,11 +23,11 @@
 %% and checkpoint; its cluster identifies the receiver's data. stored: the last part that a majority of its
 %% brokers has on disk.
 -type request() :: #{session := binary(), number := pos_integer(), budget := non_neg_integer(),
-                     cursors => last_indexes(), cluster => binary(), credit => non_neg_integer(),
-                     clock => integer(), stamps => #{id() => stamp()}, checkpoint => none | checkpoint(),
+                     credit := non_neg_integer(), clock := integer(), cursors => last_indexes(),
+                     cluster => binary(), stamps => #{id() => stamp()}, checkpoint => none | checkpoint(),
                      stored => non_neg_integer()}.
 %% extent: whether these are the changes, or all objects; rewound: all, and what is missing was not deleted.
-%% Version 1 always has all. An object that this region can't decode has the value `undecodable`.
+%% An object that this region can't decode has the value `undecodable`.
 -type definitions() :: #{serving := none | integer(), objects := map(), extent => changes | whole | rewound,
                          deleted => [warren_replication_definitions:key()]}.
 %% cluster: identifies the sender's data; now: its clock; epoch: the highest that it knows.
@@ -38,7 +38,7 @@
 %% index up to which a stream is still the same. opaque: streams with entries that can't be replicated.
 %% ended: streams that were deleted during the session. taken, drained: the claims
 %% (warren_replication_claims). awaited: a request has to follow as soon as it is stored.
--type part() :: #{version := 1 | 2, number => pos_integer(), clock => integer(), cluster := binary(),
+-type part() :: #{number := pos_integer(), clock := integer(), cluster := binary(),
                   now := integer(), epoch := integer(), complete := boolean(), complete_until := integer(),
                   acknowledged_until := integer(), waiting := non_neg_integer(), unreadable := [binary()],
                   opaque := [binary()], batches := [batch()], removed := #{id() => all | ranges()},
@@ -48,8 +48,8 @@
 
 -define(SECOND, <<"v2">>).
 -define(REQUEST, [session, number, budget]).
--define(COMMON, [cluster, now, epoch, complete, waiting, unreadable, batches, removed]).
--define(PART, [number, clock, complete_until, acknowledged_until, opaque, marks, orphaned, ended | ?COMMON]).
+-define(PART, [number, clock, complete_until, acknowledged_until, opaque, marks, orphaned, ended, cluster,
+               now, epoch, complete, waiting, unreadable, batches, removed]).
 -define(OPTIONAL, [taken, drained, definitions, checkpoint]).
 
 %% Returns the most bytes that a part may have: RabbitMQ's largest message, and room for the rest.
@@ -59,11 +59,8 @@ largest_part() -> 640 * 1024 * 1024.
 -spec encode_request(request()) -> binary().
 encode_request(Request) ->
     First = [cursors, cluster | ?REQUEST],
-    Second = case Request of
-                 #{credit := _} -> #{?SECOND => term_to_binary(maps:without(First, Request))};
-                 _ -> #{}
-             end,
-    term_to_binary({1, maps:merge(maps:with(First, Request), Second)}).
+    Second = term_to_binary(maps:without(First, Request)),
+    term_to_binary({1, (maps:with(First, Request))#{?SECOND => Second}}).
 
 -spec decode_request(binary()) -> request().
 decode_request(Binary) ->
@@ -71,7 +68,6 @@ decode_request(Binary) ->
         {1, #{?SECOND := Second} = Request} ->
             maps:merge(select_fields(?REQUEST, [cursors, cluster], Request),
                        select_fields([credit, clock], [stamps, checkpoint, stored], decode(Second)));
-        {1, Request} -> select_fields(?REQUEST, [cursors, cluster], Request);
         _ -> error({invalid, version})
     end.
 
@@ -79,37 +75,18 @@ decode_request(Binary) ->
 -spec encode_reset() -> binary().
 encode_reset() -> term_to_binary({1, reset}).
 
--spec encode_part(1 | 2, map()) -> binary().
-encode_part(1, #{complete_until := Until, acknowledged_until := Acknowledged, batches := Batches} = Part) ->
-    Optional = case maps:get(opaque, Part) of [] -> []; _ -> [opaque] end,
-    Fields = maps:with(Optional ++ [taken, definitions | ?COMMON], Part),
-    term_to_binary({1, Fields#{held => max(0, Until), interval => max(0, Until) - Acknowledged,
-                               batches := lists:map(fun downgrade_batch/1, Batches)}});
-encode_part(2, Part) ->
-    term_to_binary({2, map_objects(fun term_to_binary/1, maps:with([awaited | ?OPTIONAL] ++ ?PART, Part))}).
+-spec encode_part(map()) -> binary().
+encode_part(Part) ->
+    term_to_binary({2, map_objects(fun term_to_binary/1, maps:with(?OPTIONAL ++ [awaited | ?PART], Part))}).
 
--spec downgrade_batch(map()) -> map().
-downgrade_batch(#{payload := Payload} = Batch) ->
-    maps:remove(stamp, Batch#{payload := warren_replication_payload:to_format_1(Payload)}).
-
+%% A sender of warren 0.11.0 answers in version 1 until its new store is upgraded. That counts as a reset.
 -spec decode_part(binary()) -> reset | part().
 decode_part(Binary) ->
     case decode(Binary) of
-        {1, reset} -> reset;
-        {1, Reply} ->
-            upgrade_reply(select_fields([held, interval | ?COMMON], [opaque, taken, definitions], Reply));
-        {2, Part} ->
-            map_objects(fun decode_object/1,
-                        (select_fields(?PART, [awaited | ?OPTIONAL], Part))#{version => 2});
+        {1, _} -> reset;
+        {2, Part} -> map_objects(fun decode_object/1, select_fields(?PART, [awaited | ?OPTIONAL], Part));
         _ -> error({invalid, version})
     end.
-
--spec upgrade_reply(map()) -> part().
-upgrade_reply(#{complete := Complete, held := Held, interval := Interval} = Reply) ->
-    Until = case Complete of true -> Held; false -> warren_replication_progress:long_ago() end,
-    maps:merge(#{version => 1, opaque => [], ended => [], marks => #{}, orphaned => #{},
-                 complete_until => Until, acknowledged_until => Until - Interval},
-               maps:without([held, interval], Reply)).
 
 -spec map_objects(fun((term()) -> term()), map()) -> map().
 map_objects(Function, #{definitions := #{objects := Objects} = Definitions} = Part) ->

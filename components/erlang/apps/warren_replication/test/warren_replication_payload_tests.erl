@@ -9,7 +9,6 @@ decode(Payload) -> warren_replication_payload:decode(warren_replication_payload:
 both_formats_give_the_same_messages_test() ->
     Messages = [message(1), {2, 0, {<<"stream-a">>, 7, [], <<"sections">>}}, {3, 0, []}],
     Payload = warren_replication_payload:encode(Messages),
-    ?assertEqual(Messages, binary_to_term(warren_replication_payload:to_format_1(Payload))),
     ?assertEqual([{Messages, []}, {Messages, []}], [decode(Payload), decode(term_to_binary(Messages))]).
 
 refused_message_spoils_no_other_test_() ->

@@ -2,7 +2,7 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
--import(warren_replication_wire, [encode_part/2, decode_part/1, encode_request/1, decode_request/1]).
+-import(warren_replication_wire, [encode_part/1, decode_part/1, encode_request/1, decode_request/1]).
 
 %% Checks a property for so many seeds, and names the one that fails.
 check_property(Count, Property) ->
@@ -63,9 +63,15 @@ damage_term(Term) ->
 parts_and_requests_come_through_whole_test() ->
     check_property(300, fun() ->
                                 {Part, Request} = {draw_part(), draw_request()},
-                                ?assertEqual(Part#{version => 2}, decode_part(encode_part(2, Part))),
+                                ?assertEqual(Part, decode_part(encode_part(Part))),
                                 ?assertEqual(Request, decode_request(encode_request(Request)))
                         end).
+
+%% As a broker of warren 0.11.0 sends them while its new store is not upgraded.
+version_1_opens_no_session_test() ->
+    ?assertEqual(reset, decode_part(term_to_binary({1, #{batches => [], held => 0}}))),
+    Request = #{session => <<"s">>, number => 1, budget => 1, cursors => #{}},
+    ?assertError({invalid, version}, decode_request(term_to_binary({1, Request}))).
 
 %% An error in the state machine would end every member of the store, and again at each start.
 store_part(reset) -> refused;
@@ -79,7 +85,7 @@ store_part(#{batches := Batches, cluster := Cluster} = Part) ->
 
 damaged_part_is_refused_or_can_be_stored_test() ->
     Results = check_property(10_000, fun() ->
-                                             Damaged = damage(encode_part(rand:uniform(2), draw_part())),
+                                             Damaged = damage(encode_part(draw_part())),
                                              try decode_part(Damaged) of Part -> store_part(Part)
                                              catch error:{invalid, _} -> refused
                                              end
@@ -95,7 +101,7 @@ damaged_request_is_refused_or_has_its_fields_test() ->
                          end).
 
 batch_with_other_indexes_than_its_messages_is_refused_test_() ->
-    [?_assertError({invalid, batches}, decode_part(encode_part(2, (draw_part())#{batches := [Batch]})))
+    [?_assertError({invalid, batches}, decode_part(encode_part((draw_part())#{batches := [Batch]})))
      || Indexes <- [[{1, 1 bsl 50}], [{2, 3}]],
          Batch <- [(warren_replication_fake:batch(<<"q">>, [1, 2]))#{indexes := Indexes}]].
 
@@ -103,4 +109,4 @@ definition_with_an_unknown_atom_spoils_no_other_test() ->
     [Odd, Good] = [[<<"vhosts">>, Name] || Name <- [<<"odd">>, <<"good">>]],
     Part = (draw_part())#{definitions := #{serving => 1, objects => #{Odd => known_atom, Good => declared}}},
     ?assertMatch(#{definitions := #{objects := #{Odd := undecodable, Good := declared}}},
-                 decode_part(binary:replace(encode_part(2, Part), <<"known_atom">>, <<"never_seen">>))).
+                 decode_part(binary:replace(encode_part(Part), <<"known_atom">>, <<"never_seen">>))).

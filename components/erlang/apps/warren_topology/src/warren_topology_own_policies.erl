@@ -51,7 +51,8 @@ classify_queue(<<"warren.tee.", Rest/binary>>) ->
 classify_queue(<<"warren.copy.", _/binary>>) -> copy;
 classify_queue(_) -> other.
 
-%% Nothing feeds a standby copy any more, and it may have a lost region's only messages. So it loses its limits.
+%% Nothing feeds a standby copy any more, and it may have a lost region's only messages. So it loses its
+%% limits.
 -spec select_keys({warren_topology_layout:kind(), binary()}, warren_topology_document:object()) ->
           warren_topology_document:object().
 select_keys({Kind, Name}, Keys) ->

@@ -70,8 +70,8 @@ check_removable(Client, {_, Path} = Item, Logs) ->
 -spec is_buffer(warren_topology_document:item()) -> boolean().
 is_buffer({_, Path}) -> is_buffer_name(lists:last(binary:split(Path, <<"/">>, [global]))).
 
-%% Roles, heartbeats, the agents' probe, and the sign that a standby copy had a gap. A link's outbound queue is
-%% kept while it holds messages.
+%% Roles, heartbeats, the agents' probe, and the sign that a standby copy had a gap. A link's outbound queue
+%% is kept while it holds messages.
 -spec is_buffer_name(binary()) -> boolean().
 is_buffer_name(<<"warren.holes.", _/binary>>) -> true;
 is_buffer_name(<<"warren.replication.", _/binary>>) -> true;
