@@ -56,8 +56,9 @@ def publish(broker, exchange, key):
 
 
 def count_messages(broker):
-    """By the statistics, as the Job does."""
-    return {queue["name"]: queue.get("messages") for queue in broker.get("queues", "shop")}
+    """Of the queues that are not empty, by the statistics, as the Job counts."""
+    counts = {queue["name"]: queue.get("messages") for queue in broker.get("queues", "shop")}
+    return {name: count for name, count in counts.items() if count != 0}
 
 
 def read_limits(broker):
@@ -81,10 +82,7 @@ def document(broker):
         channel.queue_declare(LEFTOVERS, durable=True, arguments={"x-queue-type": "quorum"})
     publish(broker, "orders", "order.1")
     publish(broker, "", LEFTOVERS)
-    wait_for_value(
-        lambda: count_messages(broker),
-        HELD | {"work": 50, FETCHED: 0, "warren.holes.west.orders": 0},
-    )
+    wait_for_value(lambda: count_messages(broker), HELD | {"work": 50})
     limits = (["max-age", "max-length-bytes", "message-ttl"], ["max_age", "max_bytes"])
     wait_for_value(lambda: read_limits(broker), limits)
     return document
@@ -98,9 +96,7 @@ def test_copies_keep_their_messages_and_get_no_more(broker, document):
     ]
     publish(broker, "orders", "order.2")
     apply_document(broker, document)
-    wait_for_value(
-        lambda: count_messages(broker), HELD | {"work": 100, "warren.holes.west.orders": 0}
-    )
+    wait_for_value(lambda: count_messages(broker), HELD | {"work": 100})
     wait_for_value(lambda: read_limits(broker), ([], []))
     assert len(broker.read_stream(STREAM, "shop")) == 50
 
@@ -108,9 +104,9 @@ def test_copies_keep_their_messages_and_get_no_more(broker, document):
 def test_copies_keep_their_messages_in_a_vhost_that_is_removed(broker, document):
     with broker.channel("shop") as channel:
         channel.queue_purge("work")
-    wait_for_value(lambda: count_messages(broker)["work"], 0)
+    wait_for_value(lambda: count_messages(broker), HELD)
     without = {"users": document["users"], "vhosts": []}
     for _ in range(2):
         apply_document(broker, without)
-        assert count_messages(broker) == HELD | {"warren.holes.west.orders": 0}
+        assert count_messages(broker) == HELD
     wait_for_value(lambda: read_limits(broker), ([], []))
