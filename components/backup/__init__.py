@@ -1,4 +1,4 @@
-"""Backups of a region's definitions, and of the standby copies that it keeps."""
+"""Backups of a region's definitions, and of its replicas of other regions' queues."""
 
 from warren.components.backup.backup import Backup, BackupArgs
 from warren.components.backup.buckets import ManagedBucket, create_buckets

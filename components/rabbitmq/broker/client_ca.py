@@ -14,7 +14,7 @@ _STACK_CA = f"{TLS_DIRECTORY}/ca.crt"
 _BUNDLE = f"{HOME_DIRECTORY}/client-cas.crt"
 
 _RESERVED_PREFIXES = (*OWN_PREFIXES, "warren.", "warren-load-")
-"""Prefixes of links' users, and of the temporary ones of backups and load tests."""
+"""Prefixes of links' users, and of the temporary ones of restores and load tests."""
 
 SSL_OPTIONS = {
     "ssl_options.cacertfile": _BUNDLE,

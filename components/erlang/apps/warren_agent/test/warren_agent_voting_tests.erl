@@ -13,10 +13,9 @@
 
 %% rate: of the region's clock, against true time. deadline: of its brokers, by that clock.
 %% busy: its brokers answer the agent too late. starved: it can't store its ballot.
-%% old: its agent is of release 0.5.0.
 new(Members, Voters) ->
     #{time => 0, members => Members, network => [], blocked => [], frozen => [], stalled => [],
-      alarmed => [], busy => [], starved => [], old => [], noisy => false, winners => #{1 => ?EAST},
+      alarmed => [], busy => [], starved => [], noisy => false, winners => #{1 => ?EAST},
       regions => #{Name => #{role => {1, ?EAST}, ballot => warren_agent_ballot:new(), heard => #{},
                              deadline => -1, lowest => 0, memory => warren_agent_voting:new_memory(),
                              rate => 0.98 + 0.04 * rand:uniform()}
@@ -70,16 +69,14 @@ take_turn(Name, #{regions := Regions, winners := Winners, network := Network} = 
     #{role := {Epoch, Primary} = Role, memory := Released} = Acted =
         release(Name, lists:foldl(fun act/2, Region#{ballot := Ballot, memory := Next}, Actions)),
     ?assertEqual(Primary, maps:get(Epoch, Winners, Primary)),
-    Unknown = [Key || lists:member(Name, map_get(old, World)), Key <- [stalled, alarm]],
-    Statement = maps:without(Unknown, warren_agent_voting:build_statement(Ballot, Released, View)),
+    Statement = warren_agent_voting:build_statement(Ballot, Released, View),
     Told = Statement#{open => map_get(open, View)},
     World#{regions := Regions#{Name := Acted}, winners := Winners#{Epoch => Primary},
            network := send(Name, {Role, Told}, World) ++ Network}.
 
 view(Name, #{role := {_, Primary} = Role, heard := Heard, memory := Memory} = Region,
      #{time := Time, members := Members, regions := Regions} = World) ->
-    [Stalled, Alarm, Busy, Old] = [lists:member(Name, map_get(Key, World))
-                                   || Key <- [stalled, alarmed, busy, old]],
+    [Stalled, Alarm, Busy] = [lists:member(Name, map_get(Key, World)) || Key <- [stalled, alarmed, busy]],
     Now = clock(Region, World),
     Open = lists:member(Name, list_open(World)),
     View = #{region => Name, members => Members, role => Role, open => Open, now => Now, wall => Time,
@@ -96,10 +93,6 @@ view(Name, #{role := {_, Primary} = Role, heard := Heard, memory := Memory} = Re
                 stalled => Stalled orelse Alarm orelse Busy orelse not Open, alarm => Alarm, limited => true,
                 vouched => false},
     case warren_agent_voting:is_renewal_due(Memory, View) of
-        %% Its renewals are unhealthy in an alarm.
-        true when Old, Alarm ->
-            View#{brokers => Brokers#{leased := false},
-                  peers := #{Peer => Told#{heard := false} || Peer := Told <- map_get(peers, View)}};
         true -> View#{brokers => Brokers};
         false -> View
     end.
@@ -169,10 +162,9 @@ the_loss_of_one_voter_or_link_never_closes_the_primary_test_() ->
 
 describe_outcome(World) -> {list_open(World), role(?WITNESS, World)}.
 
-an_alarm_promotes_nobody_however_long_it_lasts_test_() ->
-    [?_assertEqual({[?EAST], {1, ?EAST}},
-                   describe_outcome(run(3 * ?MAX_STALL, (settled())#{alarmed := [?EAST], old := Old})))
-     || Old <- [[], [?EAST]]].
+an_alarm_promotes_nobody_however_long_it_lasts_test() ->
+    ?assertEqual({[?EAST], {1, ?EAST}},
+                 describe_outcome(run(3 * ?MAX_STALL, (settled())#{alarmed := [?EAST]}))).
 
 busy_processors_that_cost_the_lease_promote_nobody_test_() ->
     [fun() ->
