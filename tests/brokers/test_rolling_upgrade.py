@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.brokers.cluster import make_bodies
-from tests.brokers.regions import run_regions
+from tests.brokers.regions import Region, run_regions
 from tests.brokers.waiting import wait_for_value, wait_until
 
 RELEASE = "14edfc7e"
@@ -49,3 +49,19 @@ def test_replication_goes_on_while_brokers_are_upgraded_one_by_one(tmp_path, siz
         regions.fail_over()
         assert sorted(consumed + west.consume("orders")) == west.read_stream("events") == published
         assert west.replica(east)["notices"] == []
+
+
+@pytest.mark.parametrize("old", [None, "east", "west"])
+def test_new_stores_replicate_once_they_are_upgraded(tmp_path, old):
+    """A new store begins in format 1, in which the last release speaks version 1 of the protocol."""
+
+    def choose_release(region: Region) -> None:
+        region.broker.release = RELEASE if region.name == old else None
+
+    with run_regions(tmp_path, None, choose_release, east=1, west=1) as regions:
+        east, west = regions.all
+        east.declare("orders")
+        east.publish("orders", bodies := make_bodies("order", 100))
+        west.catch_up(east)
+        regions.fail_over()
+        assert west.consume("orders") == bodies
