@@ -75,7 +75,7 @@ def read_limits(broker):
 def document(broker):
     """Today's document. The broker has it with copies that hold messages, and with a quarantine."""
     catch_all = {"all": define_policy({"max-age": "1h", "max-length-bytes": 10**6}, ".*")}
-    document = render_document("components", VHOST | {"policies": catch_all})
+    document = render_document("stack file", VHOST | {"policies": catch_all})
     with use_job_of(broker, "14edfc7e"):
         apply_document(broker, add_copies(document))
     with broker.channel("shop") as channel:
