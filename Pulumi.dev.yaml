@@ -30,7 +30,7 @@ config:
           orders.work: { type: quorum, max_length: 1000000, overflow: reject-publish }
         bindings:
           - { exchange: orders, queue: orders.work, routing_key: "#" }
-  warren:naming: # `warren client` tells applications whom to ask; with dr.fence the name follows the primary
+  warren:naming: # `warren client` tells applications whom to ask; the name follows the primary
     cloud: coredns
     image: lab.local/coredns:1
     image_pull_policy: Never
@@ -41,7 +41,5 @@ config:
     alertmanager: { image: lab.local/monitoring:1, resources: { cpu_request: 20m, memory: 128Mi } }
   warren:dr:
     primary: east
-    standby: [west]
+    standby: [west] # each keeps a replica of the other's queues
     epoch: 1
-    shape: active-passive # each keeps a replica of the other's queues
-    replicate: queues

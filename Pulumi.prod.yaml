@@ -86,10 +86,8 @@ config:
           - { exchange: orders.dead, queue: orders.dead, routing_key: "" }
   warren:dr:
     primary: use1
-    standby: [swe, ane1]
+    standby: [swe, ane1] # each keeps replicas of the two others' queues
     epoch: 1
-    shape: active-passive # each keeps replicas of the two others' queues
-    replicate: queues
     # A person starts each failover: docs/disaster-recovery.md. With the next line, the three regions elect a new primary
     # by themselves, and the primary closes while it reaches neither other cloud. Rehearse that in a test account first:
     # docs/automatic-failover.md

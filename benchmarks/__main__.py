@@ -5,14 +5,10 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Mapping
 from dataclasses import dataclass
 
 from benchmarks import agent, plan, publishing
 from benchmarks.testbed import (
-    COPIED,
-    FEDERATED,
-    UNLINKED,
     VOLUME_MEBIBYTES,
     describe_machine,
     running_testbed,
@@ -20,7 +16,6 @@ from benchmarks.testbed import (
 from warren.errors import WarrenError
 from warren.lab.errors import LabError
 
-MIN_RATIO = 0.6
 MAX_LAG_MS = 300.0
 MAX_CORES = 0.03
 MAX_MEMORY = 100 * 2**20
@@ -38,23 +33,12 @@ class Aim:
         return f"  {'met' if self.met else 'MISSED'}: {self.text} ({self.measured})"
 
 
-def evaluate_aims(
-    rates: Mapping[str, float], lags: Mapping[str, float], cost: agent.AgentCost
-) -> tuple[Aim, ...]:
-    ratio = rates[COPIED] / rates[UNLINKED]
+def evaluate_aims(lag_ms: float, cost: agent.AgentCost) -> tuple[Aim, ...]:
     return (
         Aim(
-            f"rate with a standby copy at least {MIN_RATIO} of the rate alone",
-            ratio >= MIN_RATIO,
-            f"{ratio:.2f}",
-        ),
-        *(
-            Aim(
-                f"age in west {publishing.NAMES[kind]} under {MAX_LAG_MS:.0f} ms at half the rate, p99",
-                lags[kind] < MAX_LAG_MS,
-                f"{lags[kind]:.1f} ms",
-            )
-            for kind in (FEDERATED, COPIED)
+            f"age in west with federation under {MAX_LAG_MS:.0f} ms at half the rate, p99",
+            lag_ms < MAX_LAG_MS,
+            f"{lag_ms:.1f} ms",
         ),
         Aim(
             f"agent under {MAX_CORES:.0%} of a core",
@@ -80,11 +64,11 @@ def measure_regions() -> None:
             f"memory ({VOLUME_MEBIBYTES} MiB a region at most); 60 ms of round trip"
         )
         rates = publishing.measure_publish_rates(bed)
-        lags = publishing.measure_link_lags(bed, rates)
+        lag_ms = publishing.measure_federation_lag(bed, rates)
         cost = agent.measure_agent_cost(bed)
         agent.compare_with_agents_paused(bed)
     print("aims:")
-    for aim in evaluate_aims(rates, lags, cost):
+    for aim in evaluate_aims(lag_ms, cost):
         print(aim)
 
 

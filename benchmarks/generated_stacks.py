@@ -45,10 +45,11 @@ def build_stack_config(regions: int) -> dict[str, Any]:
     result = cast("dict[str, Any]", yaml.safe_load(text)["config"])
     given: dict[str, Any] = result["warren:regions"]
     # A shape would join every region to every other.
-    for key in ("shape", "replicate", "automatic"):
+    result["warren:dr"]["shape"] = "none"
+    for key in ("replicate", "automatic"):
         del result["warren:dr"][key]
     (vhost,) = result["warren:topology"]["vhosts"]
-    terms = {"kind": "copy", "vhost": vhost, "exchanges": "^orders$"}
+    terms = {"kind": "federation", "vhost": vhost, "exchanges": "^orders$"}
     patterns = [{**terms, "from": a, "to": b} for a, b in permutations(given, 2)]
     primary = str(result["warren:dr"]["primary"])
     generated: dict[str, Any] = {}

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 from benchmarks import cpu_usage
 from benchmarks.client import SIZE, WINDOW, LoadResult, QueueReader
-from benchmarks.testbed import COPIED, FEDERATED, KINDS, UNLINKED, Testbed
+from benchmarks.testbed import FEDERATED, KINDS, UNLINKED, Testbed
 
 SECONDS = 12.0
 LAG_SECONDS = 20.0
@@ -16,7 +16,6 @@ ROUNDS = 2
 NAMES = {
     UNLINKED: "alone",
     FEDERATED: "with federation",
-    COPIED: "with a standby copy",
 }
 
 
@@ -51,27 +50,20 @@ def measure_publish_rates(bed: Testbed) -> dict[str, float]:
     return means
 
 
-def measure_link_lags(bed: Testbed, means: Mapping[str, float]) -> dict[str, float]:
-    """Returns the 99th percentile of the age on arrival in west, in milliseconds, at half of each link's
-    rate."""
-    p99_ms: dict[str, float] = {}
-    for exchange, reading in (
-        (FEDERATED, bed.federated_reader()),
-        (COPIED, bed.copy_reader()),
-    ):
-        rate = means[exchange] / 2
-        result, load = publish_and_watch_cpu(bed, exchange, LAG_SECONDS, rate, reading)
-        bed.drain_and_purge()
-        print(f"age in west {NAMES[exchange]}, {rate:.0f}/s over 60 ms of round trip:")
-        arrived = result.arrived
-        assert arrived is not None
-        print(
-            f"  {arrived.count} arrived: {arrived.format_latencies()}; confirms "
-            f"{result.published.format_latencies()}"
-        )
-        print(f"    {load}")
-        p99_ms[exchange] = arrived.p99_ms
-    return p99_ms
+def measure_federation_lag(bed: Testbed, means: Mapping[str, float]) -> float:
+    """Returns the 99th percentile of the age on arrival in west, in milliseconds, at half of the rate."""
+    rate = means[FEDERATED] / 2
+    result, load = publish_and_watch_cpu(bed, FEDERATED, LAG_SECONDS, rate, bed.federated_reader())
+    bed.drain_and_purge()
+    print(f"age in west {NAMES[FEDERATED]}, {rate:.0f}/s over 60 ms of round trip:")
+    arrived = result.arrived
+    assert arrived is not None
+    print(
+        f"  {arrived.count} arrived: {arrived.format_latencies()}; confirms "
+        f"{result.published.format_latencies()}"
+    )
+    print(f"    {load}")
+    return arrived.p99_ms
 
 
 def publish_and_watch_cpu(

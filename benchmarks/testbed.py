@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import os
-import secrets
 import shutil
 import signal
 import subprocess
@@ -33,16 +32,14 @@ from warren.lab.errors import interrupt_as_error
 from warren.lab.parts import Progress
 
 REGIONS = ("east", "west")
-UNLINKED, FEDERATED, COPIED = KINDS = ("alone", "federated", "copied")
-"""The exchanges: one without a link, one that is federated, and one with a standby copy."""
+UNLINKED, FEDERATED = KINDS = ("alone", "federated")
+"""The exchanges: one without a link, and one that is federated."""
 
 VOLUME_MEBIBYTES = 4096
 """The size of each region's tmpfs for volumes."""
 
 BROKER_MEMORY = "2Gi"
 """It is this high because writes to a tmpfs volume count as the broker's memory."""
-
-_READER = "bench-reader"
 
 
 def extra_queue_name(number: int) -> str:
@@ -61,11 +58,11 @@ def build_stack_file(queues: int = 0) -> dict[str, Any]:
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]
     config["warren:broker"] |= {"storage": "4Gi"}
     config["warren:broker"]["resources"]["memory"] = BROKER_MEMORY
-    del config["warren:dr"]["shape"], config["warren:dr"]["replicate"]
+    config["warren:dr"]["shape"] = "none"
+    del config["warren:dr"]["replicate"]
     ends = {"from": "east", "to": "west", "vhost": VHOST}
     config["warren:links"] = [
         {"kind": "federation", **ends, "exchanges": f"^{FEDERATED}$"},
-        {"kind": "copy", **ends, "exchanges": f"^{COPIED}$"},
     ]
     config["warren:topology"]["vhosts"][VHOST] = {
         "exchanges": {name: {"type": "topic"} for name in KINDS},
@@ -117,13 +114,6 @@ class Testbed:
         """Returns a consumer of the federated queue in west."""
         password = self.client.outputs.users["consumer"]
         return QueueReader("west", f"{FEDERATED}.work", "consumer", password)
-
-    def copy_reader(self) -> QueueReader:
-        """Creates a user that may read west's standby copy, as no application may, and returns its reader."""
-        password, right = secrets.token_hex(16), r"^warren[.]copy[.]"
-        self.run_rabbitmqctl("west", "add_user", _READER, password)
-        self.run_rabbitmqctl("west", "set_permissions", "-p", VHOST, _READER, "^$", "^$", right)
-        return QueueReader("west", f"warren.copy.east.{COPIED}", _READER, password, stream=True)
 
     def drain_and_purge(self) -> tuple[int, float]:
         """Waits until the links carry nothing, and empties the queues.

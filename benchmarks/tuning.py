@@ -69,7 +69,7 @@ def build_tuning_stack(cpus: float, *, balanced: bool = False) -> dict[str, Any]
     content = testbed.build_stack_file()
     config = content["config"]
     del config["warren:links"], config["warren:naming"]
-    config["warren:dr"] = {"primary": "east", "fence": False}
+    config["warren:dr"] = {"primary": "east"}
     other = config["warren:regions"][untuned.REGION]
     other.setdefault("broker", {})["pods"] = {"env": untuned.VARIABLES}
     if cpus:

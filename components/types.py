@@ -24,7 +24,7 @@ class AdvertiseArgs(TypedDict, total=False):
     """AMQPS port. Default: `5671`."""
 
     primary_port: int
-    """Port of the page /primary, which health checks request with dr.fence. Default: `15682`."""
+    """Port of the page /primary, which health checks request in a stack with a standby. Default: `15682`."""
 
 
 class AksNetworkArgs(TypedDict, total=False):
@@ -195,7 +195,7 @@ class HealthCheckArgs(TypedDict, total=False):
     advertise a private IP address. Default: `None`."""
 
     kind: Literal["tcp", "https"] | None
-    """Protocol; by default https with dr.fence, otherwise tcp. Default: `None`."""
+    """Protocol; by default https with a standby, otherwise tcp. Default: `None`."""
 
     port: int | None
     """Port; by default 15682 for https, 5671 for tcp. Cloud DNS reaches 15682 by port 61682. Default:
@@ -551,58 +551,6 @@ class ClientCaArgs(TypedDict, total=False):
     """Its key with the root CAs' certificates (PEM). Default: `"ca.crt"`."""
 
 
-_CopyLinkArgs = TypedDict("_CopyLinkArgs", {"from": Required[str]}, total=False)
-
-
-class CopyLinkArgs(_CopyLinkArgs, total=False):
-    """Standby copy: keeps the messages that are published in `from` in a stream in `to`, for a failover.
-
-    `from`: Upstream region, where messages are published; `primary` follows a failover."""
-
-    kind: Required[Literal["copy"]]
-    """Says which kind this is; the other keys depend on it."""
-
-    to: Required[str]
-    """Downstream region, which runs the link and republishes the messages; `primary` follows a failover."""
-
-    vhost: str
-    """The vhost, which has the same name in both regions. Default: `"/"`."""
-
-    max_age: str
-    """Minimum time that the stream keeps messages (`max-age`). Write more than any message waits in a
-    queue, or a failover can't recover it. Default: `"24h"`."""
-
-    max_bytes: str | None
-    """Maximum size of each exchange's stream on each broker of the standby. Beyond it the oldest messages
-    are deleted. By default an eighth of the free disk space, less with more than two streams. Default:
-    `None`."""
-
-    prefetch: int
-    """Unacknowledged messages in transit. It limits the rate to prefetch / round trip time. Default:
-    `1000`."""
-
-    reconnect_delay: str
-    """Delay before a failed copy reconnects. Default: `"5s"`."""
-
-    message_ttl: str | None
-    """Age at which messages expire in the upstream region while the standby is unreachable. The copy then
-    has a gap, which `warren status` reports. null keeps them up to max_backlog. Default: `"24h"`."""
-
-    max_backlog: str | None
-    """Maximum size of the messages that wait for an unreachable standby, for each exchange. Beyond it the
-    oldest are dropped, and the copy has a gap. By default an eighth of the free disk space of the
-    upstream region's brokers, less with more than four such queues. Default: `None`."""
-
-    heartbeat: int
-    """AMQP heartbeat timeout in seconds. A broken connection is detected after up to twice this time.
-    Default: `10`."""
-
-    exchanges: Required[str]
-    """Regular expression on exchange names. Of an exchange with an alternate exchange, only messages that
-    its declared bindings route are copied. It covers an exchange of RabbitMQ's own only if it has the
-    full name, such as ^amq[.]topic$."""
-
-
 class NameServerResourcesArgs(TypedDict, total=False):
     """CPU and memory of one name server (Kubernetes quantities)."""
 
@@ -650,47 +598,6 @@ class OrderedQueuesArgs(TypedDict, total=False):
     """Regular expression on queue names. By default all quorum queues. Default: `None`."""
 
 
-class DrCopiesArgs(TypedDict, total=False):
-    """Standby copies of one vhost."""
-
-    max_age: str
-    """Minimum time that the stream keeps messages (`max-age`). Write more than any message waits in a
-    queue, or a failover can't recover it. Default: `"24h"`."""
-
-    max_bytes: str | None
-    """Maximum size of each exchange's stream on each broker of the standby. Beyond it the oldest messages
-    are deleted. By default an eighth of the free disk space, less with more than two streams. Default:
-    `None`."""
-
-    prefetch: int
-    """Unacknowledged messages in transit. It limits the rate to prefetch / round trip time. Default:
-    `1000`."""
-
-    reconnect_delay: str
-    """Delay before a failed copy reconnects. Default: `"5s"`."""
-
-    message_ttl: str | None
-    """Age at which messages expire in the upstream region while the standby is unreachable. The copy then
-    has a gap, which `warren status` reports. null keeps them up to max_backlog. Default: `"24h"`."""
-
-    max_backlog: str | None
-    """Maximum size of the messages that wait for an unreachable standby, for each exchange. Beyond it the
-    oldest are dropped, and the copy has a gap. By default an eighth of the free disk space of the
-    upstream region's brokers, less with more than four such queues. Default: `None`."""
-
-    heartbeat: int
-    """AMQP heartbeat timeout in seconds. A broken connection is detected after up to twice this time.
-    Default: `10`."""
-
-    vhost: str
-    """The vhost. Default: `"/"`."""
-
-    exchanges: str | None
-    """Regular expression on exchange names. By default all exchanges that applications publish to: not
-    internal, not only for dead letters, and routed to a queue. It covers an exchange of RabbitMQ's own
-    only if it has the full name, such as ^amq[.]topic$. Default: `None`."""
-
-
 class EksNetworkArgs(TypedDict, total=False):
     """Address ranges of an EKS cluster."""
 
@@ -702,7 +609,7 @@ class EksNetworkArgs(TypedDict, total=False):
 
     security_group_rules: int
     """The account's quota of inbound rules per security group (L-0EA8095F). Each source range of the
-    brokers' load balancer needs two, or three with dr.fence. Default: `60`."""
+    brokers' load balancer needs two, or three with a standby. Default: `60`."""
 
 
 class ExchangeArgs(TypedDict, total=False):
@@ -1047,10 +954,6 @@ class ThresholdsArgs(TypedDict, total=False):
     link_lag: str
     """Lag of a link: messages of this time could be lost or late after a failover. Default: `"60s"`."""
 
-    mark_age: str
-    """Age of an acknowledgement watermark in another region: a failover delivers the messages of this time
-    again. Default: `"60s"`."""
-
     clock_difference: str
     """Difference between the clocks of two regions: the lag of links is wrong by as much. Default: `"1s"`."""
 
@@ -1286,8 +1189,8 @@ class QueueArgs(TypedDict, total=False):
     """Queue type: replicated, not replicated, or a log. Default: `"quorum"`."""
 
     converted: bool
-    """Applications may declare and use this quorum queue as a classic one. Needs `dr.replicate: queues`,
-    and can't be turned on once the queue exists. See docs/converted-queues.md. Default: `False`."""
+    """Applications may declare and use this quorum queue as a classic one. Needs a standby, and can't be
+    turned on once the queue exists. See docs/converted-queues.md. Default: `False`."""
 
     durable: bool
     """Whether it survives a restart of the broker. Only classic queues can be transient, and only before
@@ -1576,7 +1479,7 @@ class AwsNetworkArgs(TypedDict, total=False):
 
     security_group_rules: int
     """The account's quota of inbound rules per security group (L-0EA8095F). Each source range of the
-    brokers' load balancer needs two, or three with dr.fence. Default: `60`."""
+    brokers' load balancer needs two, or three with a standby. Default: `60`."""
 
     existing: AwsExistingNetworkArgs | None
     """An existing VPC to use instead of a new one. A running region can't change its network. Default:
@@ -1830,7 +1733,7 @@ class ServiceArgs(TypedDict, total=False):
     """Fixed node port, with type: NodePort. Default: `None`."""
 
     primary_node_port: int | None
-    """Fixed node port of the page /primary, which the Service also serves with dr.fence. Default: `None`."""
+    """Fixed node port of the page /primary, which the Service also serves with a standby. Default: `None`."""
 
     extra_ports: Mapping[str, ExtraPortArgs]
     """Further ports for clients, by name. Those of MQTT, STOMP and streams follow from `plugins`. Default:
@@ -2332,7 +2235,9 @@ class DrArgs(TypedDict, total=False):
     """The primary region, which applications connect to."""
 
     standby: Sequence[str]
-    """Regions that can become primary. Default: empty."""
+    """Regions that can become primary. Each keeps a replica of the primary's queues, and is fenced: closed
+    to applications until it is promoted. That needs RabbitMQ 4.3 or later. See docs/replication.md.
+    Default: empty."""
 
     lost: Sequence[str]
     """Regions that are unavailable. `up`, `down` and `status` do not connect to them and leave their
@@ -2352,20 +2257,13 @@ class DrArgs(TypedDict, total=False):
     at that epoch is no failover any more, and holds no change. Default: `None`."""
 
     shape: Literal["active-passive", "active-active", "none"]
-    """active-passive: the primary and the standbys keep replicas of each other's queues, so that any of
-    them can become primary. active-active: all regions do, since each serves its own traffic; with
-    `fence`, another region takes over that of a lost one. none: only the links under warren:links.
-    Default: `"none"`."""
+    """active-passive, the default with a standby: only the primary is open. active-active: all regions are
+    open and keep replicas of each other's queues, and another region takes over the traffic of a lost
+    one. none, the default without a standby: no replica and no fence, only the links under
+    warren:links. A change from or to none restarts the brokers one by one. Default: empty."""
 
-    replicate: Literal["exchanges", "queues", "both"] | None
-    """What the shape takes to other regions. queues: the messages of every quorum queue and stream,
-    whoever declared it and however they came, and the definitions that applications and people make; it
-    needs fencing. exchanges: standby copies of what is published to declared exchanges; each pair of
-    regions and vhost becomes a link of kind copy, unless you declare that link. both: the two together,
-    for the change from one to the other. By default both, since a running stack may have copies;
-    exchanges if the stack chooses its copies, or can't have both. Turning the replication of queues on
-    or off restarts the brokers one by one. See docs/replication.md. Standby copies are deprecated for
-    RabbitMQ 4.3 and later: docs/replay.md. Default: `None`."""
+    replicate: Literal["queues"] | None
+    """Has no effect: every shape but none replicates the queues. Default: `None`."""
 
     exclude: Sequence[ExclusionArgs]
     """Queues and streams that are not replicated. Default: empty."""
@@ -2373,24 +2271,15 @@ class DrArgs(TypedDict, total=False):
     ordered: Sequence[OrderedQueuesArgs]
     """Quorum queues that keep their order through every promotion: their publishers wait until the queue's
     old messages are restored. Queues with a single active consumer do so without being listed; other
-    queues don't wait. The last messages of a lost region still come late, when it is back. It needs the
-    replication of queues. Default: empty."""
+    queues don't wait. The last messages of a lost region still come late, when it is back. It needs a
+    standby. Default: empty."""
 
     synchronous: SynchronousArgs | None
     """Quorum queues that confirm a message only when a standby has it; off by default. It needs
-    active-passive and the replication of queues. Changing it restarts no broker. See
-    docs/synchronous-queues.md. Default: `None`."""
-
-    copies: Sequence[DrCopiesArgs]
-    """Which vhosts get standby copies, and how; all vhosts by default. Deprecated for RabbitMQ 4.3 and
-    later: write dr.replicate: queues (docs/replay.md). Default: empty."""
+    active-passive. Changing it restarts no broker. See docs/synchronous-queues.md. Default: `None`."""
 
     fence: bool | None
-    """Fencing: a region closes and refuses applications' connections unless it is the primary of the
-    highest epoch that it knows or, with active-active, while another region has taken over its traffic.
-    Links and operators stay connected. By default true with active-passive if all regions that can
-    become primary run RabbitMQ 4.3 or later, otherwise false. Changing it restarts the brokers one by
-    one. `warren failover` requires it. Default: `None`."""
+    """Has no effect: every shape but none is fenced. Default: `None`."""
 
     without_quorum: Literal["closed", "open"]
     """What a fenced primary does after a restart of all its brokers while no majority of the regions
@@ -3028,7 +2917,9 @@ class FailoverKeywords(TypedDict, total=False):
     """The primary region, which applications connect to."""
 
     standby: Sequence[str]
-    """Regions that can become primary. Default: empty."""
+    """Regions that can become primary. Each keeps a replica of the primary's queues, and is fenced: closed
+    to applications until it is promoted. That needs RabbitMQ 4.3 or later. See docs/replication.md.
+    Default: empty."""
 
     lost: Sequence[str]
     """Regions that are unavailable. `up`, `down` and `status` do not connect to them and leave their
@@ -3053,13 +2944,12 @@ class FailoverKeywords(TypedDict, total=False):
     ordered: Sequence[OrderedQueuesArgs]
     """Quorum queues that keep their order through every promotion: their publishers wait until the queue's
     old messages are restored. Queues with a single active consumer do so without being listed; other
-    queues don't wait. The last messages of a lost region still come late, when it is back. It needs the
-    replication of queues. Default: empty."""
+    queues don't wait. The last messages of a lost region still come late, when it is back. It needs a
+    standby. Default: empty."""
 
     synchronous: SynchronousArgs | None
     """Quorum queues that confirm a message only when a standby has it; off by default. It needs
-    active-passive and the replication of queues. Changing it restarts no broker. See
-    docs/synchronous-queues.md. Default: `None`."""
+    active-passive. Changing it restarts no broker. See docs/synchronous-queues.md. Default: `None`."""
 
     without_quorum: Literal["closed", "open"]
     """What a fenced primary does after a restart of all its brokers while no majority of the regions
@@ -3376,7 +3266,7 @@ class EstateKeywords(TypedDict, total=False):
     regions: Mapping[str, ExistingRegionArgs | AwsRegionArgs | AzureRegionArgs | GcpRegionArgs]
     """By name."""
 
-    links: Sequence[FederationLinkArgs | CopyLinkArgs | QueueFederationLinkArgs | ShovelLinkArgs]
+    links: Sequence[FederationLinkArgs | QueueFederationLinkArgs | ShovelLinkArgs]
     """Links that carry messages between regions. Default: empty."""
 
     topology: TopologyArgs
@@ -3840,13 +3730,12 @@ class FailoverConfigKeywords(TypedDict, total=False):
     ordered: Sequence[OrderedQueuesArgs]
     """Quorum queues that keep their order through every promotion: their publishers wait until the queue's
     old messages are restored. Queues with a single active consumer do so without being listed; other
-    queues don't wait. The last messages of a lost region still come late, when it is back. It needs the
-    replication of queues. Default: empty."""
+    queues don't wait. The last messages of a lost region still come late, when it is back. It needs a
+    standby. Default: empty."""
 
     synchronous: SynchronousArgs | None
     """Quorum queues that confirm a message only when a standby has it; off by default. It needs
-    active-passive and the replication of queues. Changing it restarts no broker. See
-    docs/synchronous-queues.md. Default: `None`."""
+    active-passive. Changing it restarts no broker. See docs/synchronous-queues.md. Default: `None`."""
 
     without_quorum: Literal["closed", "open"]
     """What a fenced primary does after a restart of all its brokers while no majority of the regions

@@ -45,7 +45,7 @@ def _escape_cell(text: str) -> str:
 
 def _format_default(field: Json) -> str:
     if "default" not in field:
-        return "see there" if "$ref" in field else "empty"
+        return "see there" if "$ref" in field else "depends" if "enum" in field else "empty"
     value = field["default"]
     return "none" if value is None else f"`{json.dumps(value)}`"
 

@@ -122,10 +122,11 @@ class DnsBase(pulumi.ComponentResource):
         self, component: str, name: str, targets: Targets, context: Context
     ) -> StackArguments:
         first, *rest = targets.regions
+        unfenced = {"primary": first, "standby": rest, "shape": "none"}
         others = {
             **describe_clusters(targets.regions),
             "domain": context.domain,
-            "dr": targets.failover.dr if targets.failover else {"primary": first, "standby": rest},
+            "dr": targets.failover.dr if targets.failover else unfenced,
             "naming": {"cloud": self._CLOUD},
         }
         places: dict[str, Loc] = {key: ("naming", key) for key in self._ARGUMENTS.model_fields}

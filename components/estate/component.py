@@ -63,7 +63,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
             regions={"east": {"cloud": "existing"}, "west": {"cloud": "existing"}},
             providers={"east": east_provider, "west": west_provider},
             broker={"service": {"allowed_sources": ["10.0.0.0/8"]}},
-            dr={"primary": "east", "standby": ["west"], "shape": "active-passive", "replicate": "queues"},
+            dr={"primary": "east", "standby": ["west"]},
         )
 
     Raises:
@@ -190,8 +190,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
         settings = self._args.settings
         if not can_follow_primary(settings):
             text = (
-                "has no primary for a link to follow; write shape: active-passive with replicate: queues, "
-                "or give the link one of the estate's regions"
+                "has no primary for a link to follow; write standby without shape, or link a region"
             )
             refuse_arguments("Estate", self.pulumi_resource_name, [("dr", text)])
         dr = settings.dr

@@ -197,7 +197,7 @@ class EstateResources:
 
     def _build_primary_following(self) -> PrimaryFollowing | None:
         dr = self._args.settings.dr
-        if not dr.fence:
+        if not dr.replicates_queues:
             return None
         pages = {name: self._regions[name].primary_endpoint for name in dr.candidates}
         return PrimaryFollowing(dr.primary, pages, self.authority.certificate)

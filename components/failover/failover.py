@@ -7,7 +7,7 @@ from typing import Any, ClassVar, Self, Unpack, cast
 
 import pulumi
 
-from warren.components.failover.group import SHAPE, FailoverGroup
+from warren.components.failover.group import FailoverGroup
 from warren.components.settings.keywords.validation import (
     refuse_arguments,
 )
@@ -16,6 +16,9 @@ from warren.components.settings.models.dr import ROLE_KEYS
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.shared.internals import HasInternals
 from warren.components.types import FailoverConfigKeywords, FailoverKeywords
+
+_IMPLIED = {"shape": "active-passive", "replicate": "queues", "fence": True}
+"""What holds for every `Failover`, and its config may spell out."""
 
 
 class Failover(HasInternals[FailoverGroup]):
@@ -56,7 +59,7 @@ class Failover(HasInternals[FailoverGroup]):
         given = {
             key: value
             for key, value in cast("dict[str, Any]", section).items()
-            if SHAPE.get(key) != value
+            if _IMPLIED.get(key) != value
         }
         failover = cls(**given, **arguments)
         failover._internals.is_from_config = True

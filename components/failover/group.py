@@ -32,9 +32,6 @@ from warren.components.settings.validation.suggestions import describe_undeclare
 from warren.components.shared.internals import get_internals
 from warren.components.state.claims import get_declarations
 
-SHAPE = {"shape": "active-passive", "replicate": "queues", "fence": True}
-"""The keys of `dr` that every `Failover` has."""
-
 KEY_NAMES = {"tls.link_generations": "link_generations", "dr.": ""}
 """What messages say in place of the stack file's keys."""
 
@@ -126,7 +123,7 @@ class FailoverGroup:
     def _build_parser(self) -> StackArguments:
         places: dict[str, Loc] = {key: ("dr", key) for key in Dr.model_fields}
         places["link_generations"] = ("tls", "link_generations")
-        others = {"domain": DEFAULT_DOMAIN, "regions": self.describe_regions(), "dr": SHAPE}
+        others = {"domain": DEFAULT_DOMAIN, "regions": self.describe_regions()}
         return StackArguments(
             "Failover", "", FailoverArguments, places, others, ("dr",), names=KEY_NAMES
         )

@@ -21,7 +21,7 @@ def find_removed_vhosts(documents: _Documents, settings: Settings) -> Iterator[L
     if any(map(has_replication, documents)) and not settings.dr.replicates_queues:
         yield Loss(
             f"vhost/{VHOST}",
-            f"the replication of queues would end ({name_key('warren:dr.replicate')}). A failover then "
+            f"the replication of queues would end ({name_key('warren:dr.standby')}). A failover then "
             "restores nothing from the replicas, which may have the last copy of a lost region's "
             "messages. Applications can declare their converted queues again only after the steps of "
             "docs/stock-rabbitmq.md",
@@ -30,7 +30,7 @@ def find_removed_vhosts(documents: _Documents, settings: Settings) -> Iterator[L
         yield Loss(
             f"vhost/{name}",
             f"vhost '{name}' would be removed ({name_key('warren:topology.vhosts')}). Queues with messages "
-            "stay, but get no new standby copies, and a failover would not deliver them",
+            "stay, and `warren status` names them",
         )
 
 

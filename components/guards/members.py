@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import pulumi
@@ -14,6 +14,8 @@ from warren.components.guards.rollout import SharedRollout
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.replication import VHOST
 from warren.components.settings.models.peer_record import PeerRecord
+from warren.components.shared.argument_names import name_key
+from warren.components.shared.context import Context
 
 _Documents = Sequence[Mapping[str, Any]]
 
@@ -48,6 +50,21 @@ def find_joining_losses(region: str, documents: _Documents, dr: Dr) -> Iterator[
             f"{dr.primary} would overwrite those with the same names. The cluster that has the applications "
             "should be the primary",
         )
+
+
+def find_unasked_standbys(
+    documents: Mapping[str, Mapping[str, Any]], context: Context, dr: Dr
+) -> Iterator[Loss]:
+    """Yields the same for the regions of an estate, unless it writes its shape.
+
+    Args:
+        documents: the deployed definitions, by the regions' names in the state.
+    """
+    for region in () if "shape" in dr.model_fields_set else dr.standby:
+        document = documents.get(context.resource_name(region))
+        for loss in find_joining_losses(region, [document] if document else [], dr):
+            kept = f"To keep {region} open, without a replica, write {name_key('dr.shape')}: none"
+            yield replace(loss, text=f"{loss.text}. {kept}")
 
 
 def find_leaving_losses(region: str, documents: _Documents) -> Iterator[Loss]:

@@ -25,6 +25,7 @@ from warren.components.guards.members import (
     Membership,
     find_joining_losses,
     find_leaving_losses,
+    find_unasked_standbys,
     validate_first_role,
 )
 from warren.components.guards.objects import transform_object
@@ -33,6 +34,7 @@ from warren.components.guards.released_namespaces import keep_released_namespace
 from warren.components.guards.retirement import list_removed_regions, validate_removals
 from warren.components.guards.rollout import SharedRollout, order_restarts
 from warren.components.guards.stand_in_provider import is_stand_in
+from warren.components.guards.standby_copies import validate_end_of_copies
 from warren.components.guards.unclaimed import list_unclaimed, select_own_resources
 from warren.components.guards.unheld_changes import (
     is_loss_held,
@@ -233,6 +235,7 @@ class UpdateCheck:
         settings = self._settings
         own = list(read_deployed_definitions(self._deployed))
         errors = [
+            *validate_end_of_copies(self._state, self._read_region_documents(), settings.dr),
             *self._validate_lost(),
             *validate_removals(self._state, list_removed_regions(self._deployed, self._planned)),
             *(definitions.validate_epoch(role, settings.dr) if role else ()),
@@ -240,6 +243,14 @@ class UpdateCheck:
         ]
         if errors:
             raise RefusedError("\n".join([*errors, "Nothing was changed."]))
+
+    def _read_region_documents(self) -> dict[str, Mapping[str, Any]]:
+        """Returns the deployed definitions by the regions' names in the state, also those of lost ones."""
+        return {
+            key.name.removesuffix("-definitions"): document
+            for key, outputs in self._deployed.items()
+            for document in read_deployed_definitions({key: outputs})
+        }
 
     def _check_losses(self, live_role: tuple[int, str] | None) -> None:
         """Refuses the losses that are not accepted, and warns of the others."""
@@ -312,6 +323,7 @@ class UpdateCheck:
             return find_leaving_losses(settings.dr.primary, documents)
         return chain(
             definitions.find_removed_vhosts(documents, settings),
+            find_unasked_standbys(self._read_region_documents(), self._context, settings.dr),
             find_stack_limit_losses(self._context, settings),
         )
 

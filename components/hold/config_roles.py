@@ -20,7 +20,9 @@ def read_config_roles() -> Dr | None:
     """Returns the config's roles; None if it has none, or wrong ones, which the `Failover` reports."""
     with suppress(ValidationError):
         dr = Dr.model_validate_json(pulumi.Config("warren").get("dr") or "")
-        return dr.model_copy(update={"fence": dr.fence is not False})
+        # The program may name the standbys itself.
+        is_shaped = "shape" in dr.model_fields_set
+        return dr if is_shaped else dr.model_copy(update={"shape": "active-passive"})
     return None
 
 

@@ -84,7 +84,7 @@ class Outage:
         self.lost.update(prefix + name for name in dr.lost)
         primary = prefix + dr.primary
         may_promote = bool(dr.lost) and dr.opened_epoch != dr.epoch
-        state = read_state_once() if may_promote and dr.fence else None
+        state = read_state_once() if may_promote and dr.replicates_queues else None
         self.may_fail_over_unheld |= may_promote and state is None
         if state is None or primary in self._primaries:
             return

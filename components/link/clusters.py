@@ -84,14 +84,7 @@ def find_roles(source: End, target: End) -> Dr | None:
         dr = target.settings.dr
     else:
         return None
-    return Dr(
-        primary=dr.primary,
-        standby=dr.standby,
-        shape="active-passive",
-        replicate="queues",
-        exclude=dr.exclude,
-        fence=True,
-    )
+    return Dr(primary=dr.primary, standby=dr.standby, exclude=dr.exclude)
 
 
 def validate_roles(roles: Dr | None, target: End, vhost: VhostDefinitions) -> Iterator[Finding]:

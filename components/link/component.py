@@ -68,7 +68,6 @@ _ONLY_IN_PROGRAMS = ("key_generation", "expires")
 _KEY_NAMES = {
     "topology.users.": "the VirtualHost's users.",
     "dr.exclude": "the Failover's exclude",
-    "dr.replicate": "the replication",
 }
 """What messages say in place of the stack file's keys."""
 

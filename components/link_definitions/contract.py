@@ -63,7 +63,7 @@ class LinkContext:
         cluster_names: RabbitMQ's `cluster_name` of each region.
         max_backlog_bytes: default maximum size of a link's queue in each upstream region, in bytes
             (`warren.components.settings.rules.disk_budget`).
-        max_stream_bytes: default maximum size of a copy's stream in each downstream region, in bytes.
+        max_stream_bytes: maximum size of each history for backups in each downstream region, in bytes.
         generations: generations of links' certificates, by downstream region; 1 by default.
         fence: how regions exchange heartbeats about their roles; None without fencing.
         exclusions: what the replication of queues leaves out (`warren.components.settings.models.dr`).

@@ -24,9 +24,9 @@ _QUEUE = 6
 _AGENT = 60
 """Series of an agent about itself and its broker's certificates."""
 _MEASURED = 5
-"""Series that the active agent has for each queue or link: age, members, watermark, lag, copies."""
+"""Series that the active agent has for each queue or link: age, members, watermark, lag."""
 _UNPROTECTED = 8
-"""Series that the active agent has for each standby: messages without a copy, by reason."""
+"""Series that the active agent has for each standby: messages without a replica, by reason."""
 _SCRAPED = 6
 """Series that Prometheus adds for each target."""
 

@@ -25,6 +25,6 @@ def create_dashboards_config_map(
             namespace=args.scope.namespace,
             labels={**DASHBOARDS.labels(args.context, args.scope.region), **SIDECAR_LABEL},
         ),
-        data=dict(render_dashboards(frozenset(link.kind for link in args.scope.links))),
+        data=dict(render_dashboards()),
         opts=opts,
     )

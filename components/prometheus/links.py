@@ -45,7 +45,7 @@ def compute_link_values(scope: RegionScope) -> Values:
         "lost_regions": "|".join(scope.lost),
         **{
             f"{label}_not_lost": _exclude_lost_regions(scope, label)
-            for label in ("from", "to", "source", "peer")
+            for label in ("from", "to", "peer")
         },
     }
 

@@ -129,13 +129,12 @@ def _build_receiver_routes(receiver: Receiver) -> Iterator[AlertRoute]:
 
 
 INHIBITIONS = (
-    # A lost region raises a single alert. CopyIncomplete is not inhibited, since whoever decides on a
-    # failover has to know of it.
+    # A lost region raises a single alert.
     Inhibition(
         Matcher("alertname", UNREACHABLE),
         Matcher(
             "alertname",
-            "ClocksDiffer|EpochsDiffer|LinkLagging|LinkSilent|LinkVanished|MarkStale|StandbyNotReady",
+            "ClocksDiffer|EpochsDiffer|LinkLagging|LinkSilent|LinkVanished",
             "=~",
         ),
         ("stack", "region", "peer"),
@@ -146,8 +145,8 @@ INHIBITIONS = (
         Matcher("alertname", "BrokersWithoutMajority"),
         Matcher(
             "alertname",
-            "BrokerDown|BrokersApart|LinkDown|LinkLagging|LinkSilent|LinkVanished|MarkStale"
-            f"|FenceUnattended|MetricsMissing|QueueMemberMissing|QueueOld|QueueWithoutMajority|{UNREACHABLE}|StandbyNotReady"
+            "BrokerDown|BrokersApart|LinkDown|LinkLagging|LinkSilent|LinkVanished"
+            f"|FenceUnattended|MetricsMissing|QueueMemberMissing|QueueOld|QueueWithoutMajority|{UNREACHABLE}"
             "|WardenDown",
             "=~",
         ),
@@ -162,11 +161,6 @@ INHIBITIONS = (
         Matcher("alertname", "BrokerDown"),
         Matcher("alertname", "QueueMemberMissing"),
         ("stack", "region"),
-    ),
-    Inhibition(
-        Matcher("alertname", "DiskAlarm"),
-        Matcher("alertname", "CopiesShortOfDisk"),
-        ("stack", "region", "pod"),
     ),
     Inhibition(
         Matcher("alertname", "CertificateExpiringSoon"),

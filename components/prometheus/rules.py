@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import Any
 
 from warren.components.prometheus.brokers import compute_broker_values
-from warren.components.prometheus.copies_hooks import import_copies_monitoring
 from warren.components.prometheus.links import compute_link_values
 from warren.components.prometheus.model import Alert, Rule, RuleGroup, Severity
 from warren.components.prometheus.queues import compute_queue_values
@@ -23,14 +22,11 @@ EVALUATION_INTERVAL = "15s"
 
 def build_rules(scope: RegionScope) -> Sequence[RuleGroup]:
     """Returns the rules of `alerts/` that a region has."""
-    copies = import_copies_monitoring()
     values = {
         **list_scope_values(scope),
         **compute_broker_values(scope),
         **compute_queue_values(scope),
         **compute_link_values(scope),
-        "legacy_link_rules": list(copies.build_link_alerts(scope)),
-        "legacy_standby_rules": list(copies.build_standby_alerts(scope)),
     }
     return [
         RuleGroup(

@@ -86,6 +86,3 @@ def _list_scraped_queues(scope: RegionScope) -> Iterator[tuple[str, str]]:
         for item in link.watch.backlog:
             if item.region == scope.region:
                 yield item.vhost, item.queue
-        for copy in link.watch.copies:
-            if copy.target == scope.region:
-                yield copy.vhost, copy.stream

@@ -23,7 +23,7 @@ from typing import Any
 from warren.components.prometheus.model import Alert, RecordingRule, Rule, Severity
 from warren.components.prometheus.scope import RegionScope
 from warren.components.settings.values import duration_ms
-from warren.components.shared.alert_files import Entry, list_alerts
+from warren.components.shared.alert_files import Entry
 
 Values = Mapping[str, Any]
 
@@ -51,11 +51,6 @@ def expand_entries(entries: Iterable[Entry], values: Values) -> Iterator[Rule]:
                 yield from _expand_entry(entry, {**values, **further})
         else:
             yield from _expand_entry(entry, values)
-
-
-def expand_alert(name: str, scope: RegionScope) -> Iterator[Rule]:
-    """Yields one alert of the standby copies, which is in no group's file."""
-    return _expand_entry(list_alerts()[name], list_scope_values(scope))
 
 
 def _expand_entry(entry: Entry, values: Values) -> Iterator[Rule]:

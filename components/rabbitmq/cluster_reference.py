@@ -26,7 +26,7 @@ from warren.components.types import Input
 
 FORMAT = 1
 
-FailoverKind = Literal["none", "replicated", "copied"]
+FailoverKind = Literal["none", "replicated"]
 
 
 @dataclass(frozen=True)
@@ -36,7 +36,7 @@ class ClusterFacts:
     Attributes:
         context: the identity of the cluster's own stack.
         region: the cluster's name there.
-        failover: whether the cluster is fenced, and then whether its queues are replicated or copied.
+        failover: whether the cluster is fenced, and its queues are replicated.
         broker: the brokers' settings, without those of their Service.
         candidates: the clusters that can become primary in its place, and itself; empty without replicas.
     """

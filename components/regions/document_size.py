@@ -86,10 +86,7 @@ def _refuse_large_agent_configuration(context: Context, settings: Settings) -> N
     if (excess := find_oversized_agent_configuration(context, settings)) is not None:
         raise build_settings_error(
             f"Pulumi.{context.stack}.yaml",
-            [
-                f"  {PREFIX}:links: {excess}. Copy fewer exchanges (dr.copies, or links of kind copy), or "
-                "split the vhost among several stacks"
-            ],
+            [f"  {PREFIX}:topology: {excess}. Split the vhosts among several stacks"],
         )
 
 

@@ -73,6 +73,4 @@ def _build_handle(
 
 
 def _name_failover(settings: Settings, region: str) -> FailoverKind:
-    if region not in fenced_regions(settings.dr):
-        return "none"
-    return "replicated" if settings.dr.replicates_queues else "copied"
+    return "replicated" if region in fenced_regions(settings.dr) else "none"

@@ -25,7 +25,6 @@ from warren.components.settings.models.topology.users import (
     config_name,
     detect_hash_algorithm,
 )
-from warren.components.settings.rules.copies_hooks import list_copies_warnings
 from warren.components.settings.rules.default_tags import list_default_tag_warnings
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.credentials import suggest_secret_command
@@ -70,7 +69,7 @@ def load() -> Settings:
         values[key] = _read_structured_value(config, key) if is_structured else config.get(key)
     settings = parse(values, pulumi.get_stack(), pulumi.get_project())
     refuse_empty_passphrase(settings)
-    for text in (*list_warnings(settings), *list_copies_warnings(settings, values)):
+    for text in list_warnings(settings):
         pulumi.log.warn(f"{PREFIX}:{text}")
     warn_of_default_tags(settings)
     return settings

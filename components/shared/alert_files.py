@@ -26,10 +26,9 @@ def read_group(group: str) -> Sequence[Entry]:
 
 
 def list_entries() -> Iterator[Entry]:
-    """Yields the entries of all groups and of the standby copies, also those in blocks."""
+    """Yields the entries of all groups, also those in blocks."""
     for group in GROUPS:
         yield from _flatten_blocks(read_group(group))
-    yield from _read_file("legacy/copies/alerts.yaml")
 
 
 def list_alerts() -> dict[str, Entry]:

@@ -89,31 +89,6 @@ class HeartbeatRoute:
 
 
 @dataclass(frozen=True)
-class CopiedExchange:
-    """The standby copy of an exchange.
-
-    Attributes:
-        tee: outbound queue in the source.
-        stream: the stream in the target that holds the copy.
-        holes: queue in the source with the latest message that was dropped or expired in the outbound queue;
-            while it has one, the copy has a gap.
-        max_age: retention of the stream in seconds.
-        queues: quorum queues of the source that get messages from this exchange: the target receives their
-            acknowledgement watermarks.
-    """
-
-    source: str
-    target: str
-    vhost: str
-    exchange: str
-    tee: str
-    stream: str
-    holes: str
-    max_age: int
-    queues: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True)
 class LinkMonitoring:
     """All monitoring data of a link.
 
@@ -131,7 +106,6 @@ class LinkMonitoring:
     states: tuple[LinkStateProbe, ...] = ()
     feeds: tuple[RequiredBinding, ...] = ()
     beats: tuple[HeartbeatRoute, ...] = ()
-    copies: tuple[CopiedExchange, ...] = ()
     only_while_open: bool = False
 
     def to_data(self) -> dict[str, Any]:
@@ -146,7 +120,6 @@ class LinkMonitoring:
                 {**item, "match": dict(item["match"]), "also_good": list(item["also_good"])}
                 for item in data["states"]
             ],
-            "copies": [{**item, "queues": list(item["queues"])} for item in data["copies"]],
         }
 
     @classmethod
@@ -160,10 +133,6 @@ class LinkMonitoring:
             ),
             tuple(RequiredBinding(**item) for item in data.get("feeds", ())),
             tuple(HeartbeatRoute(**item) for item in data.get("beats", ())),
-            tuple(
-                CopiedExchange(**_convert_to_tuple(item, "queues"))
-                for item in data.get("copies", ())
-            ),
             data.get("only_while_open", False),
         )
 

@@ -78,15 +78,6 @@ def find_unreplicated(
             "convert_classic_queues",
             "needs the plugin that replicates queues; give the cluster a standby by `failover`, or remove it",
         )
-    for key, known in facts.items():
-        if known.failover == "copied":
-            yield (
-                "clusters",
-                (
-                    f"{key} is fenced and replicates no queues, so this vhost would neither be fenced nor "
-                    "survive a failover; give its estate dr.replicate: queues"
-                ),
-            )
 
 
 def validate_users(

@@ -49,9 +49,7 @@ config:
           - { exchange: orders, queue: orders.work, routing_key: "#" }
   warren:dr:
     primary: use1
-    standby: [euw1]
-    shape: active-passive # each keeps a replica of the other's queues
-    replicate: queues
+    standby: [euw1] # each keeps a replica of the other's queues
   # Set its password: pulumi config set --secret warren:backup-password
   warren:backup:
     to: { managed: { aws: eu-north-1 } }

@@ -55,3 +55,4 @@ config:
   warren:dr:
     primary: beijing
     standby: [shanghai]
+    shape: none # both stay open, and only the links join them

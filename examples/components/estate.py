@@ -47,8 +47,6 @@ for name in ("orders", "payments"):
         dr={
             "primary": "east",
             "standby": ["west"],
-            "shape": "active-passive",
-            "replicate": "queues",
         },
         topology={"vhosts": {name: {"queues": {"work": {}}}}},
         opts=pulumi.ResourceOptions(providers=[assumed], protect=True),

@@ -19,8 +19,6 @@ estate = Estate(
         "standby": ["west" if primary == "east" else "east"],
         "epoch": config.get_int("epoch", 1),
         "lost": config.get_object("lost", []),
-        "shape": "active-passive",
-        "replicate": "queues",
     },
     topology={"vhosts": {"platform": {"queues": {"audit": {}}}}},
 )

@@ -68,9 +68,6 @@ config:
     primary: euc1
     standby: [euw1, eun1]
     epoch: 1
-    shape: active-passive
-    replicate: queues
-    fence: true
     # A payment is confirmed only when a standby has it too. The audit stream can't be synchronous.
     synchronous:
       queues: [{ vhost: payments, queues: "^(instructions[.]|results[.]|rejected$|unroutable$)" }]

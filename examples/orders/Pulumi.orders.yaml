@@ -85,6 +85,3 @@ config:
     primary: swe
     standby: [neu]
     epoch: 1
-    shape: active-passive
-    replicate: queues
-    fence: true

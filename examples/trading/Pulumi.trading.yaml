@@ -98,5 +98,3 @@ config:
     primary: dc1
     standby: [dc2]
     shape: active-active # both take orders
-    replicate: queues # each keeps a replica of the other's queues
-    fence: true # a data centre whose traffic was taken over stays closed

@@ -68,7 +68,7 @@ def _check_backlog_limits(resources: Sequence[RegisteredResource], production: b
     downstream region.
 
     Without a limit, the loss of a standby would fill the primary's disks until the disk alarm blocks
-    publishers. The copies in a standby need one too.
+    publishers.
     """
     if not production:
         return

@@ -35,11 +35,6 @@ class Case:
     before: Callable[[Config], object] | None = None
 
 
-def _with_copies(config: Config) -> None:
-    config["warren:links"] = []
-    config["warren:dr"] |= {"shape": "active-passive", "replicate": "exchanges"}
-
-
 def _new_region(config: Config) -> None:
     config["warren:regions"]["ane1"] = {
         "cloud": "gcp",
@@ -90,7 +85,7 @@ def _removed_queue(config: Config) -> None:
 
 
 def _failover(config: Config) -> None:
-    config["warren:dr"] = {"primary": "west", "standby": ["east"], "epoch": 2}
+    config["warren:dr"] |= {"primary": "west", "standby": ["east"], "epoch": 2}
 
 
 def _broker(key: str, value: object) -> Callable[[Config], object]:
@@ -116,12 +111,6 @@ CASES: Mapping[str, Case] = {
     "other-storage-class": Case("shop", _region("east", "storage_class", {"name": "fast"})),
     "volumes-not-retained": Case("trading", _region("use1", "storage", {"reclaim": "Delete"})),
     "removed-link": Case("shop", lambda config: config["warren:links"].clear()),
-    "no-more-copies": Case(
-        "shop", lambda config: config["warren:dr"].pop("shape"), before=_with_copies
-    ),
-    "replicated-at-once": Case(
-        "shop", lambda config: config["warren:dr"].update(replicate="queues"), before=_with_copies
-    ),
     "renamed-region": Case("shop", _renamed_region),
     "new-region": Case("trading", _new_region),
     "removed-region": Case("trading", _removed_region),

@@ -58,10 +58,8 @@ class Links(Estate):
             "context": "lab-north",
         }
         config["warren:links"] = links
-        del (
-            config["warren:dr"]["shape"],
-            config["warren:dr"]["replicate"],
-        )  # these links, and no others
+        config["warren:dr"]["shape"] = "none"  # these links, and no others
+        del config["warren:dr"]["replicate"]
         shop = config["warren:topology"]["vhosts"][VHOST]
         # Links take from it, and fill it together with the stream. So it has no limits.
         shop["queues"][QUEUE] = {"delivery_limit": -1}

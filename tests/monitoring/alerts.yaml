@@ -6,8 +6,7 @@
 # and labels. A number holds for ever; texts are promtool's, with a value every 15 seconds.
 
 names:
-  copy in: warren_link_lag_seconds link=east.west:shop:copy,kind=copy,from=east,to=west,by=heartbeat
-  copy out: warren_link_lag_seconds link=west.east:shop:copy,kind=copy,from=west,to=east,by=backlog
+  shovel out: warren_link_lag_seconds link=west.east:news:shovel:back,kind=shovel,from=west,to=east,by=backlog
   replica in: warren_link_lag_seconds link=east.west:*:replication,kind=replication,from=east,to=west,by=heartbeat
   replica failing: warren_replica_failing source=east
   rewound ago: warren_replica_notice_age_seconds source=east,kind=rewound
@@ -15,13 +14,7 @@ names:
   forwarded ago: warren_replica_notice_age_seconds source=east,kind=forwarded
   news in: warren_link_lag_seconds link=east.west:news,kind=federation,from=east,to=west,by=heartbeat
   synchronous: warren_synchronous_state state=synchronous
-  fed: warren_link_fed link=west.east:shop:copy,kind=copy,from=west,to=east,exchange=orders
-  complete: warren_copy_complete link=east.west:shop:copy,source=east,exchange=orders
-  copied orders: warren_copy_bytes link=east.west:shop:copy,source=east,exchange=orders
-  most orders: warren_copy_max_bytes link=east.west:shop:copy,source=east,exchange=orders
-  copied posts: warren_copy_bytes link=east.west:shop:copy,source=east,exchange=posts
-  most posts: warren_copy_max_bytes link=east.west:shop:copy,source=east,exchange=posts
-  mark: warren_mark_age_seconds source=east,queue=work
+  fed: warren_link_fed link=west.east:news:shovel:back,kind=shovel,from=west,to=east,exchange=notes
   undeclared: warren_unprotected_messages standby=east,reason=undeclared
   bypassed: warren_unprotected_messages standby=east,reason=bypassed
   left out: warren_unprotected_messages standby=east,reason=left_out
@@ -71,7 +64,7 @@ well:
   rabbitmq_detailed_queue_info queue=log,queue_type=rabbit_stream_queue,membership=leader: 1
   rabbitmq_federation_links status=running: 1
   rabbitmq_federation_links 1 status=running: 1
-  rabbitmq_shovel_dynamic 2 status=running: 2 # the copy's, and that of the other region's role
+  rabbitmq_shovel_dynamic 2 status=running: 1 # that of the other region's role
   warren_region_open: 0
   warren_region_primary: 0
   warren_region_application_connections: 0
@@ -85,15 +78,10 @@ well:
   warren_region_epoch: 3
   told: 3
   ahead: -0.05
-  copy in: 0.3
-  copy out: 0.2
-  rabbitmq_detailed_queue_consumers queue=warren.tee.east.orders: 1
+  shovel out: 0.2
+  rabbitmq_detailed_queue_consumers vhost=news,queue=warren.tee.east.shovel:back: 1
   news in: 0.5
   fed: 1
-  complete: 1
-  copied orders: 1.0e+9
-  most orders: 5.5e+9
-  mark: 1
   heard: 1
 
 alerts:
@@ -194,7 +182,7 @@ alerts:
       quiet:
         rabbitmq_detailed_queue_messages_ready queue=work: 100000
         rabbitmq_detailed_queue_messages_ready queue=dead: 200000
-        rabbitmq_detailed_queue_messages_ready queue=warren.tee.east.orders: 200000
+        rabbitmq_detailed_queue_messages_ready vhost=news,queue=warren.tee.east.shovel:back: 200000
       says: { 100001 messages are ready in queue work of vhost shop: queue=work }
       when: [4m]
     - fires: { warren_client_queue_messages_ready queue=celery: 100001 }
@@ -216,7 +204,7 @@ alerts:
       quiet:
         warren_queue_oldest_message_age_seconds queue=work: 900
         warren_queue_oldest_message_age_seconds queue=dead: 3600
-        warren_queue_oldest_message_age_seconds queue=warren.tee.east.orders: 3600
+        warren_queue_oldest_message_age_seconds vhost=news,queue=warren.tee.east.shovel:back: 3600
       says: { The oldest message in queue work of vhost shop is 1h 0m 0s old: queue=work }
   QueueFilling:
     - fires: &filled
@@ -262,16 +250,16 @@ alerts:
       says: The region's agent is down
       when: [1m]
   RegionUnreachable:
-    - fires: &gone { heard: 0, copy out: late, copy in: late, news in: late }
+    - fires: &gone { heard: 0, shovel out: late, replica in: late, news in: late }
       # What comes from it is lost, and it takes what goes to it: it is a link that broke.
-      quiet: { heard: 0, copy in: late, news in: late }
+      quiet: { heard: 0, replica in: late, news in: late }
       says: { Region east is unreachable from west: peer=east }
     - fires: { <<: *gone, up warren-broker 1: 0 }
       quiet: { <<: *gone, up warren-broker 1: 0, up warren-broker 2: 0 } # this region keeps no heartbeat
       says: { Region east is unreachable from west: peer=east }
   ClocksDiffer:
     - fires: { ahead: 3.5 }
-      quiet: { ahead: 1 } # as much as a replay makes up for by itself
+      quiet: { ahead: 1 }
       says: { The clock of region east is at least 3.5s ahead of this region's: peer=east }
       when: [1m]
     - fires: { ahead: -0.05x20 60x400 }
@@ -292,18 +280,18 @@ alerts:
       quiet: { dropped ago: 3600+15x400, forwarded ago: 0+15x400 }
       says: { Old messages of east did not fit into their queue: source=east }
   LinkLagging:
-    - fires: { copy in: 75, copy out: 0.2 }
-      quiet: { copy in: 60 }
-      says: { "Link east.west:shop:copy lags 1m 15s behind (by heartbeat)": "copy in,peer=east" }
+    - fires: { replica in: 75, shovel out: 0.2 }
+      quiet: { replica in: 60 }
+      says: { "Link east.west:*:replication lags 1m 15s behind (by heartbeat)": "replica in,peer=east" }
       when: [1m]
-    - fires: { copy out: 120 }
-      quiet: { copy out: 0.2x10 120x4 0.2x400 }
-      says: { "Link west.east:shop:copy lags 2m 0s behind (by backlog)": "copy out,peer=east" }
+    - fires: { shovel out: 120 }
+      quiet: { shovel out: 0.2x10 120x4 0.2x400 }
+      says: { "Link west.east:news:shovel:back lags 2m 0s behind (by backlog)": "shovel out,peer=east" }
       when: [1m]
   LinkSilent:
-    - fires: { copy in: late }
-      quiet: { copy in: 90 } # it is late, and heartbeats come
-      says: { "Link east.west:shop:copy has delivered nothing for 5m 45s": "copy in,peer=east" }
+    - fires: { replica in: late }
+      quiet: { replica in: 90 } # it is late, and heartbeats come
+      says: { "Link east.west:*:replication has delivered nothing for 5m 45s": "replica in,peer=east" }
       when: [5m]
   LinkBacklogFilling:
     - fires: &backlog
@@ -335,23 +323,18 @@ alerts:
   LinkUnfed:
     - fires: { fed: 0 }
       quiet: { fed: 1x20 0x4 1x400 } # the link started again, and laid its bindings
-      says: { "Link west.east:shop:copy lacks the binding from exchange orders": "fed,peer=east" }
+      says: { "Link west.east:news:shovel:back lacks the binding from exchange notes": "fed,peer=east" }
       when: [1m]
   LinkVanished:
-    - fires: { news in: null, copy out: null }
+    - fires: { news in: null, shovel out: null }
       # Nobody measures: that is told, and not of each link.
-      quiet: { news in: null, copy out: null, warren_warden_active: 0 }
+      quiet: { news in: null, shovel out: null, warren_warden_active: 0 }
       says:
         There are no metrics of link east.west:news:
           link=east.west:news,from=east,to=west,by=heartbeat,peer=east
-        There are no metrics of link west.east:shop:copy:
-          link=west.east:shop:copy,from=west,to=east,by=backlog,peer=east
+        There are no metrics of link west.east:news:shovel:back:
+          link=west.east:news:shovel:back,from=west,to=east,by=backlog,peer=east
       when: [4m]
-  CopyIncomplete:
-    - fires: { complete: 0 }
-      quiet: { complete: 1x10 0x4 1x400 }
-      says: { The copy of east's exchange orders of vhost shop has a gap: complete }
-      when: [1m]
   MessagesUnprotected:
     - fires: { warren_region_open: 1, undeclared: 100, bypassed: 20, left out: 5 }
       quiet: { warren_region_open: 1, undeclared: 0, left out: 5, unexamined: 9 }
@@ -362,40 +345,15 @@ alerts:
       quiet: { undeclared: 100 }
       says: { A failover to east would leave 100 messages behind: standby=east }
       when: [4m]
-  CopiesShortOfDisk:
-    # One that is over its bound gives nothing to the other.
-    - fires: { rabbitmq_disk_space_available_bytes 1: 6.0e+9, copied posts: 3.0e+9, most posts: 1.0e+9 }
-      quiet: { rabbitmq_disk_space_available_bytes 1: 6.0e+9, copied orders: 5.0e+9 }
-      says:
-        rabbitmq-1 has 3.725GiB left before its disk alarm, and its copies may grow by more:
-          job=warren-broker,pod=rabbitmq-1
-      when: [14m, 20m]
-    - fires: { most orders: 60.0e+9, rabbitmq_disk_space_available_bytes 1: 500.0e+9 }
-      quiet: { most orders: 60.0e+9, copied orders: null } # nobody knows how much the copies take
-      says:
-        rabbitmq-0 has 44.7GiB left before its disk alarm, and its copies may grow by more: *first
-        rabbitmq-2 has 44.7GiB left before its disk alarm, and its copies may grow by more:
-          job=warren-broker,pod=rabbitmq-2
-      when: [14m, 20m]
-  MarkStale:
-    - fires: { mark: 125 }
-      quiet: { mark: 60 }
-      says:
-        The acknowledgement watermark of east's queue work of vhost shop is 2m 5s old: "mark,peer=east"
-      when: [45s]
   LinkDown:
     - fires: &stopped
         { rabbitmq_shovel_dynamic 2 status=running: null, rabbitmq_shovel_dynamic 2 status=starting: 1 }
       # All that leads to a region that is gone is one alert.
-      quiet: { <<: *stopped, heard: 0, copy in: 60x20 60+15x400, copy out: 60x20 60+15x400 }
+      quiet: { <<: *stopped, heard: 0, replica in: 60x20 60+15x400, shovel out: 60x20 60+15x400 }
       says: { "Only 0 links of type shovel run, fewer than are declared": carrier=shovel }
       when: [45s]
     - fires: { rabbitmq_federation_links status=running: null }
       says: { "Only 1 links of type federation run, fewer than are declared": carrier=federation }
-      when: [45s]
-    # The shovel that brings the other region's role has stopped, or the copy's.
-    - fires: { rabbitmq_shovel_dynamic 2 status=running: 1 }
-      says: { "Only 1 links of type shovel run, fewer than are declared": carrier=shovel }
       when: [45s]
 
   PrimaryClosed:
@@ -465,15 +423,6 @@ alerts:
     - <<: *asynchronous
       fires: { warren_region_open: 1, warren_synchronous_uncovered_queues: 2 }
       quiet: { warren_region_open: 1, warren_synchronous_uncovered_queues: 0 }
-  StandbyNotReady:
-    - &unready
-      fires: { complete: 0 }
-      quiet: { complete: 0x18 1x400 }
-      says: { A failover from east to west would lose messages: peer=east }
-      when: [4m]
-    - { <<: *unready, fires: { complete: null }, quiet: {} }
-    - { <<: *unready, fires: { copy in: 70 }, quiet: { copy in: 60, news in: 70 } }
-    - { <<: *unready, fires: { mark: 70 }, quiet: { mark: 60 } }
   BackupOld:
     - fires: { warren_backup_timestamp_seconds: -10860 }
       quiet: { warren_backup_timestamp_seconds: -3600 }

@@ -54,14 +54,12 @@ def test_no_alert_fires_on_a_healthy_stack(tools):
 def test_region_in_dr_lost_fires_no_alert(tools):
     known = after_a_loss()
     west = build_region_scope("west", CONTEXT, known, list_watched_links(CONTEXT, known))
-    assert {"RegionUnreachable", "LinkSilent", "MarkStale", "LinkVanished", "LinkDown"} <= {
-        *alerts(west)
-    }
+    assert {"RegionUnreachable", "LinkSilent", "LinkVanished", "LinkDown"} <= {*alerts(west)}
     # The other region's in the place of east's, which has been silent for five minutes.
     east = {key: x for key, x in with_({}).items() if re.search('(from|source|peer)="', key)}
     north = {re.sub(r"\beast\b", "north", key): value for key, value in east.items()}
-    late = dict.fromkeys(("copy in", "copy out", "mark"), "300+15x400")
-    gone = with_({"heard": 0, "complete": 0, "told": None, **late})
+    late = dict.fromkeys(("replica in", "shovel out"), "300+15x400")
+    gone = with_({"heard": 0, "told": None, **late})
     nothing_fires(tools, west, {**gone, **north}, "20m")
 
 
@@ -92,11 +90,6 @@ def test_an_idle_link_to_a_lost_region_does_not_hide_its_loss(tools):
         ("LinkDown", " unless on (peer) warren:peer_unreachable", ""),
         ("EpochsDiffer", "!=", ">"),
         ("ClocksDiffer", "> 1", "> 0"),
-        (
-            "CopiesShortOfDisk",
-            ' - rabbitmq_disk_space_available_limit_bytes{job="warren-broker"}',
-            "",
-        ),
     ],
 )
 def test_alert_cases_detect_a_broken_rule(tools, alert, right, wrong):

@@ -141,19 +141,17 @@ def post(port, alerts):
             time.sleep(0.2)
 
 
-COPY = "link=east.west:shop:copy"
+REPLICA = "link=east.west:*:replication"
 LOST = [
     "RegionUnreachable critical peer=east",
-    f"LinkSilent critical peer=east {COPY}",
+    f"LinkSilent critical peer=east {REPLICA}",
     "LinkVanished critical peer=east link=east.west:news",
-    f"LinkLagging warning peer=east {COPY}",
-    "MarkStale warning peer=east source=east queue=work",
+    f"LinkLagging warning peer=east {REPLICA}",
     "EpochsDiffer critical peer=east",
     "ClocksDiffer warning peer=east",
-    "StandbyNotReady warning peer=east",
     # Of another region's link, and what must be known all the same.
-    "LinkSilent critical peer=north link=north.west:shop:copy",
-    "CopyIncomplete warning source=east exchange=orders",
+    "LinkSilent critical peer=north link=north.west:*:replication",
+    "ReplicaFailing warning source=east",
 ]
 APART = [
     "BrokersWithoutMajority critical",
@@ -162,9 +160,8 @@ APART = [
     "WardenDown warning",
     # No heartbeat is kept, so that others seem to be gone.
     "RegionUnreachable critical peer=east",
-    f"LinkSilent critical peer=east {COPY}",
-    "LinkLagging warning peer=east link=west.east:shop:copy",
-    "MarkStale warning peer=east source=east queue=work",
+    f"LinkSilent critical peer=east {REPLICA}",
+    "LinkLagging warning peer=east link=west.east:*:replication",
     "QueueOld warning queue=work",
 ]
 
@@ -172,7 +169,7 @@ APART = [
 @pytest.mark.parametrize(
     ("alerts", "told"),
     [
-        (LOST, {("RegionUnreachable", "east"), ("LinkSilent", "north"), ("CopyIncomplete", "")}),
+        (LOST, {("RegionUnreachable", "east"), ("LinkSilent", "north"), ("ReplicaFailing", "")}),
         (APART, {("BrokersWithoutMajority", "")}),
     ],
     ids=["a lost region", "a lost majority"],

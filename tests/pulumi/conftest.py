@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.support.dev import config_with_copies
+from tests.support.dev import config_without_monitoring
 from warren.lab.api import Lab
 from warren.project.project import Project, read_project
 
@@ -90,4 +90,4 @@ def quiet(_text: str) -> None:
 
 def dev_settings() -> dict[str, Any]:
     """What Pulumi.dev.yaml says but of monitoring, by the names of its settings."""
-    return {key.partition(":")[2]: value for key, value in config_with_copies().items()}
+    return {key.partition(":")[2]: value for key, value in config_without_monitoring().items()}

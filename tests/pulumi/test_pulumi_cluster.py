@@ -106,7 +106,7 @@ def test_one_broker_stack_is_created_updated_and_destroyed(
     settings["regions"] = {region: settings["regions"][region]}
     settings["lab"]["regions"] = [region]
     settings["broker"]["replicas"] = 1
-    del settings["dr"]["shape"], settings["dr"]["standby"]
+    settings["dr"] = {"primary": region}
     project = make_project(**settings)
     projects_to_destroy.append(project)
     planned = offline.make_plan(project, StackState(project.directory / ".warren" / "dev"))

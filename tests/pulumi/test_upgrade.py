@@ -1,36 +1,28 @@
 """A stack of the last release fails over with today's code, is upgraded, and loses no confirmed message.
 
-East and west replicate, and a link leads from the primary to asia, which is down until the last test. Each
-region has one broker. The tests build on one another, in their order.
+East and west replicate, and a link leads from the primary to asia, which is down at first. Each region has
+one broker. The tests build on one another, in their order.
 """
 
 from __future__ import annotations
 
-import contextlib
-import logging
-import re
 from collections.abc import Iterator
 
 import pika
 import pytest
-import yaml
 
 from tests.lab.automatic.ledger import publishing_everywhere
-from tests.lab.kube import messages_in, region_cluster
+from tests.lab.kube import messages_in
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST
-from tests.lab.replication.estate import USER, consume_all
+from tests.lab.replication.estate import USER
 from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
+from tests.pulumi.released_team import STATUS, UP, WARREN, ReleasedTeam, consume_names
 from tests.pulumi.team import STACK, Team
-from tests.releases import BASELINE, COMMITS
-from tests.support.dev import skip_deregistration
-from warren.clients.objects import ObjectRef
 from warren.lab.api import Lab
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
-UP = "pulumi up --yes --skip-preview"
-STATUS = f".venv/bin/warren status --stack {STACK}"
 REGIONS = ("east", "west", "asia")
 BACKLOG = f"federation: {EXCHANGE} -> warren-{STACK}-asia"
 
@@ -45,20 +37,16 @@ QUEUES = {
     "dead": {},
 }
 CLASSIC = {"x-queue-type": "classic"}
-DISPOSABLE = r":Job::|:ConfigMap::\w+-plugin-\w+$|::\(kept [^:]*\)$"
-"""Jobs, the plugin's source, and the empty components under which a failover has kept that source."""
 
 
-class Upgraded(Team):
-    """Has a ledger: `confirmed` has the messages of the exchange that the link carries."""
+class Upgraded(ReleasedTeam):
+    """`confirmed` has the messages of the exchange that the link carries."""
+
+    backed_up_at: str
 
     def __init__(self, base, lab) -> None:
         super().__init__(base, lab)
-        self.confirmed: set[str] = set()
         with self.edit_config() as config:
-            del config["warren:naming"]
-            skip_deregistration(config)
-            config["warren:broker"]["replicas"] = 1
             regions = config["warren:regions"]
             regions["asia"] = {**regions["east"], "context": "lab-asia"}
             link = {"kind": "federation", "from": "primary", "to": "asia", "vhost": VHOST}
@@ -70,28 +58,8 @@ class Upgraded(Team):
                 {"exchange": "work", "queue": name, "routing_key": name} for name in QUEUES
             ]
             own = dict.fromkeys(("configure", "write", "read"), "^(jobs|amq[.]default)$")
-            config["warren:topology"]["users"] = {
-                USER: {"role": "producer"},
-                "consumer": {"role": "consumer"},
-                "framework": {"role": "application", "permissions": {VHOST: own}},
-            }
-
-    @contextlib.contextmanager
-    def edit_config(self):
-        content = yaml.safe_load(self.file.read_text())
-        yield content["config"]
-        self.file.write_text(yaml.safe_dump(content))
-
-    @contextlib.contextmanager
-    def open_channel(self, region: str, user: str):
-        with poll_until(lambda: self.connect(region, user)) as connection:
-            channel = connection.channel()
-            channel.confirm_delivery()
-            yield channel
-
-    def read_broker_uid(self, region: str) -> str:
-        pod = ObjectRef("v1", "Pod", self.outputs.namespace, "rabbitmq-0")
-        return region_cluster(self, region).get(pod)["metadata"]["uid"]
+            framework = {"role": "application", "permissions": {VHOST: own}}
+            config["warren:topology"]["users"]["framework"] = framework
 
 
 def name_messages(queue: str) -> set[str]:
@@ -110,28 +78,20 @@ def wait_for_backlog(team: Team, queue: str) -> None:
     poll_until(lambda: count() == WAITING, lambda: f"{count()} messages in {queue}")
 
 
-def consume_names(channel, queue: str) -> set[str]:
-    return {body.decode() for _, _, body in consume_all(channel, queue)}
-
-
 @pytest.fixture(scope="module")
 def team(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Upgraded]:
     """A stack of the release with backlogs in east, in a clone that has today's code again."""
-    logging.getLogger("pika").setLevel(logging.CRITICAL)
     team = Upgraded(tmp_path_factory.mktemp("team"), Lab(tmp_path_factory.mktemp("regions")))
-    team.run("git -c user.name=Test -c user.email=test@example.com commit -qam Today --allow-empty")
-    team.run(f"git checkout -q {COMMITS[BASELINE]} && pulumi stack init {STACK}")
     try:
-        team.lab.up(REGIONS)
-        team.run(f"{UP} && {STATUS} --wait")
-        team.read_outputs()
-        team.run("git checkout -q -")
+        team.deploy_release(REGIONS)
         team.lab.cut("asia")
         with team.open_channel("east", USER) as channel:
             publish_backlog(channel, EXCHANGE, QUEUE)
             for name in ("bounded", "retried", "dying"):
                 publish_backlog(channel, "work", name)
         team.confirmed |= name_messages(QUEUE)
+        team.backed_up_at = team.back_up("east", "west")
+        team.switch_code()
         yield team
     finally:
         team.lab.down()
@@ -161,9 +121,8 @@ def test_upgrade_keeps_backlogs_beyond_the_new_limits_and_all_logins(team):
         config["warren:dr"]["lost"] = ["asia"]
         config["warren:links"][0]["max_backlog"] = "1Mi"
         config["warren:topology"]["vhosts"][VHOST]["queues"]["bounded"]["max_length"] = 10
-    steps = team.read_json("pulumi preview --json")["steps"]
-    gone = [step["urn"] for step in steps if re.search("delete|replace", step["op"])]
-    assert [urn for urn in gone if not re.search(DISPOSABLE, urn)] == []
+        config["warren:backup"]["definitions_only"] = ["asia"]
+    assert team.list_deletions() == []
 
     before = team.outputs
     with publishing_everywhere(team) as ledger:
@@ -209,3 +168,10 @@ def test_link_delivers_its_whole_backlog_when_its_region_is_back(team):
     team.consume("asia", team.confirmed)
     team.run(f"{STATUS} --wait")
     print(f"{len(team.confirmed)} confirmed, and all delivered")
+
+
+def test_backup_of_the_release_restores_after_the_upgrade(team):
+    source = f"--at {team.backed_up_at} --of east --region west"
+    team.run(WARREN.format(f"restore {source} --queue retried --yes"))
+    with team.open_channel("west", "consumer") as channel:
+        assert consume_names(channel, "retried") == name_messages("retried")

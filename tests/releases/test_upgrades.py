@@ -101,7 +101,6 @@ def keys(value: Any, path: str = "") -> set[str]:
 def exported_today() -> dict[str, Any]:
     file = PROJECT / f"Pulumi.{OUTPUTS_OF}.yaml"
     config = yaml.safe_load(file.read_text("utf-8"))["config"]
-    config["warren:dr"]["replicate"] = "both"  # for the keys of both kinds of link
     project = Project(ROOT, "warren", OUTPUTS_OF, config)
     return mask_secrets(
         reveal_secrets(run_program(project, PlaceholderHandler({}), dry_run=True).outputs)

@@ -27,7 +27,7 @@ config:
           orders.work: { type: quorum, max_length: 1000000, overflow: reject-publish }
         bindings:
           - { exchange: orders, queue: orders.work, routing_key: "#" }
-  warren:naming: # `warren client` tells applications whom to ask; with dr.fence the name follows the primary
+  warren:naming: # `warren client` tells applications whom to ask; the name follows the primary
     cloud: coredns
     image: lab.local/coredns:1
     image_pull_policy: Never

@@ -60,7 +60,7 @@ def values(regions, **more):
     return {
         "domain": "mq.test",
         "regions": regions,
-        "dr": {"primary": first, "standby": others},
+        "dr": {"primary": first, "standby": others, "shape": "none"},
         "broker": {"service": {"allowed_sources": ["198.51.100.0/24"]}},
         **more,
     }

@@ -15,10 +15,3 @@ def config_without_monitoring():
 def skip_deregistration(config):
     """Lets brokers stop at once, as a region of one node allows. Releases before 0.7.0 lack the key."""
     config["warren:broker"]["service"]["deregistration_delay"] = "0s"
-
-
-def config_with_copies():
-    """The same with standby copies in place of the replication of queues."""
-    config = config_without_monitoring()
-    config["warren:dr"]["replicate"] = "exchanges"
-    return config

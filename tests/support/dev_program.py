@@ -2,7 +2,7 @@
 
 import functools
 
-from tests.support.dev import config_with_copies
+from tests.support.dev import config_without_monitoring
 from tests.support.recorder import record
 from warren.components.program import build
 from warren.components.settings import parse
@@ -10,7 +10,9 @@ from warren.components.settings import parse
 
 def values():
     """Of `dev`, whose monitoring has tests of its own."""
-    return {key.removeprefix("warren:"): value for key, value in config_with_copies().items()}
+    return {
+        key.removeprefix("warren:"): value for key, value in config_without_monitoring().items()
+    }
 
 
 @functools.cache

@@ -24,16 +24,16 @@ FEDERATION = {
 
 
 def stack_with_shape() -> dict[str, Any]:
-    """The stack `dev`, with standby copies in place of the replication of queues."""
+    """The stack `dev`, whose standby has a replica."""
     content = copy.deepcopy(_CONFIG)
-    content["warren:dr"]["replicate"] = "exchanges"
+    del content["warren:dr"]["replicate"]
     return {key.removeprefix("warren:"): value for key, value in content.items()}
 
 
 def dev() -> dict[str, Any]:
-    """The stack `dev` with one link that is written down, instead of its shape's copies."""
+    """The stack `dev` with one link that is written down, and no replica."""
     values = stack_with_shape()
-    del values["dr"]["shape"]
+    values["dr"]["shape"] = "none"
     values["links"] = [dict(FEDERATION)]
     return values
 

@@ -1,5 +1,5 @@
-"""The estate whose rules are tried: two regions of three brokers with copies of each other, a link of
-another kind, and a queue of each sort that a rule knows."""
+"""The estate whose rules are tried: two regions of three brokers with replicas of each other, a federation,
+a shovel, and a queue of each sort that a rule knows."""
 
 import functools
 from dataclasses import replace
@@ -32,11 +32,17 @@ TOPOLOGY = {
             ],
         },
         "news": {
-            "exchanges": {"posts": {}},
+            "exchanges": {"posts": {}, "notes": {}},
             "queues": {"readers": {}},
             "bindings": [{"exchange": "posts", "queue": "readers", "routing_key": "#"}],
         },
     },
+}
+
+SHOVEL = {"kind": "shovel", "name": "back", "from": "west", "to": "east", "vhost": "news"} | {
+    "mode": "copy",
+    "source": {"exchange": "notes"},
+    "destination": {"queue": "readers"},
 }
 
 
@@ -48,8 +54,7 @@ def regions(*names):
 def after_a_loss():
     """A stack of three regions, east of which is lost; west took over."""
     dr = {"primary": "west", "standby": ["east", "north"], "lost": ["east"], "epoch": 2}
-    copies = {"shape": "active-passive", "fence": True, "copies": [{"vhost": "shop"}]}
-    return parse(values(regions("east", "west", "north"), topology=TOPOLOGY, dr={**dr, **copies}))
+    return parse(values(regions("east", "west", "north"), topology=TOPOLOGY, dr=dr))
 
 
 @functools.cache
@@ -61,14 +66,10 @@ def settings():
             monitoring={"kind": "own", "thresholds": {"drill_age": "90d"}},
             backup={"to": {"volume": {"claim": "backups"}}, "definitions_only": ["lone"]},
             topology=TOPOLOGY,
-            links=[{**link, "exchanges": "^posts$"}],
+            links=[{**link, "exchanges": "^posts$"}, SHOVEL],
             dr={
                 "primary": "east",
                 "standby": ["west"],
-                "shape": "active-passive",
-                "fence": True,
-                "copies": [{"vhost": "shop"}],
-                "replicate": "both",
                 "exclude": [{"vhost": "news"}],
             },
         )

@@ -21,4 +21,4 @@ def register_link_kind_temporarily(kind):
     try:
         yield
     finally:
-        del links._load_kinds()[kind.key]
+        del links._KINDS[kind.key]

@@ -78,7 +78,6 @@ def _write_report(file: Path, since: int, stack: str, engine: str, directory: Pa
 
     moment = time.time()
     outputs = load_outputs(directory, stack, engine)
-    link_kinds = frozenset(link.kind for link in outputs.links)
     metrics = fetch_metrics(outputs, directory, moment, since)
     for item in metrics:
         if item.silent:
@@ -89,9 +88,7 @@ def _write_report(file: Path, since: int, stack: str, engine: str, directory: Pa
             "See the reasons above.",
         )
     try:
-        file.write_text(
-            render_dashboards_page(stack, metrics, TimeSpan(moment, since), link_kinds), "utf-8"
-        )
+        file.write_text(render_dashboards_page(stack, metrics, TimeSpan(moment, since)), "utf-8")
     except OSError as error:
         raise WarrenError(
             f"Cannot write {file}: {error.strerror}.",

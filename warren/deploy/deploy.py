@@ -191,9 +191,7 @@ class Deployment:
         outputs = parse_outputs_or_none(result.outputs) if result.previous_primary else None
         if outputs is None or result.previous_primary == outputs.primary:
             return ""
-        fenced = declared is None or (
-            bool(declared.dr.fence) and declared.dr.shape != "active-active"
-        )
+        fenced = declared is None or declared.dr.shape == "active-passive"
         return by_update.ensure_promotion_journaled(
             result.previous_primary, outputs, self.directory, self.progress, fenced=fenced
         )

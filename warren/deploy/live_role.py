@@ -22,7 +22,7 @@ def fetch_live_role(
     if outputs is None or declared is None or declared.dr.primary not in outputs.regions:
         return None
     dr = declared.dr
-    if not dr.fence or (dr.automatic is None and dr.epoch == outputs.epoch):
+    if not dr.replicates_queues or (dr.automatic is None and dr.epoch == outputs.epoch):
         return None
     try:
         role = fetch_role(LiveRegion(outputs, dr.primary, directory))

@@ -83,7 +83,7 @@ def plan_upgrade(
         _refuse_earlier_file(stack, region_brokers.values(), target)
     for name, brokers in region_brokers.items():
         was, unfinished = declared[name].broker, name in begun
-        staged = stack.read_settings(_build_staging_edits(stack, name, target))
+        staged = stack.read_settings(_build_image_edits(stack, name, target))
         if was.version != target.series and name in list_untested_regions(staged):
             _require_acceptance(stack, staged.accept_loss, target)
         old = sorted(_list_running_images(brokers) - {target.image})
@@ -122,18 +122,6 @@ def plan_upgrade(
             ),
         )
         flagged.append(brokers)
-    staged = {
-        key: value
-        for name in names
-        for key, value in _build_image_edits(stack, name, target).items()
-    }
-    if fence_edits := _build_fence_edits(stack, staged):
-        stack.read_settings(fence_edits)
-        procedure.notes.append(
-            f"Fencing is on by default with RabbitMQ {target.series}. The upgrade keeps it off with "
-            f"`dr.fence: false`. Afterwards, remove that key and run `{suggest_command('warren up')}` "
-            "(docs/roles.md)."
-        )
     for brokers in flagged if enable_flags else ():
         procedure.add(
             f"{brokers.region}: enable all stable feature flags, which can't be undone",
@@ -215,20 +203,6 @@ def _read_template_image(brokers: Brokers) -> str:
     return brokers.fetch_stateful_set()["spec"]["template"]["spec"]["containers"][0]["image"]
 
 
-def _build_staging_edits(stack: MaintainedStack, region: str, target: UpgradeTarget) -> Edits:
-    edits = _build_image_edits(stack, region, target)
-    return {**edits, **_build_fence_edits(stack, edits)}
-
-
-def _build_fence_edits(stack: MaintainedStack, edits: Edits) -> Edits:
-    """Returns the edit `dr.fence: false`, if the other edits would turn its default on.
-
-    That would restart the brokers of other regions, and fence a region that still runs the old series.
-    """
-    turned_on = stack.read_settings(edits).dr.fence and not stack.read_settings().dr.fence
-    return {("dr", "fence"): False} if turned_on else {}
-
-
 def _build_image_edits(stack: MaintainedStack, region: str, target: UpgradeTarget) -> Edits:
     declared = stack.read_settings().regions[region].broker
     values = {"image": target.image, "version": target.series}
@@ -269,7 +243,7 @@ def _upgrade_region(
     stack: MaintainedStack, brokers: Brokers, target: UpgradeTarget, before: UpgradeTarget
 ) -> None:
     region, text = brokers.region, stack.read_text()
-    edits = dict(_build_staging_edits(stack, region, target))
+    edits = dict(_build_image_edits(stack, region, target))
     earlier = (_is_unfinished(brokers, target) and brokers.checkpoints.read(UPGRADE)) or {}
     undo = {key: stack.read_value(key) for key in edits}
     if not earlier:

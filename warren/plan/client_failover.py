@@ -32,7 +32,7 @@ def describe_client_failover(times: ClientFailover) -> Iterator[str]:
     elif times.ttl_seconds is not None:
         yield f"  by the global name: reliably only after an `up` with the new dr.primary, and {ttl}"
     elif times.host_list_seconds is None:
-        yield "  when you give them its address: the stack has neither dr.fence nor naming"
+        yield "  when you give them its address: the stack has neither fencing nor naming"
     yield (
         "  a connected client first has to notice a silent region: the brokers offer a heartbeat timeout of "
         f"{times.heartbeat_seconds} s"

@@ -3,7 +3,7 @@
 Every region's servers have the whole zone in a ConfigMap: they work while all other regions are down. Running
 servers reload it when it changes.
 
-With `dr.fence` the global name follows the primary: a sidecar of each server asks the regions
+With a standby the global name follows the primary: a sidecar of each server asks the regions
 (`follower.py`). Otherwise it points to the declared primary.
 """
 

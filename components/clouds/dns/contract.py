@@ -117,7 +117,7 @@ class NamingArgs:
         order: the regions that the global name can point to, in order of preference (`plan.order_regions`).
         protect: whether to protect the zone from deletion.
         clusters: the Kubernetes cluster of each region.
-        following: how to ask the regions for their role; None without fencing (`dr.fence`).
+        following: how to ask the regions for their role; None without fencing.
         has_roles: whether `order` comes from a primary and its standbys.
         by_role: the primary and then its standbys, which is `order` if updates move the global name.
     """

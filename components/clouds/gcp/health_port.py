@@ -42,7 +42,7 @@ def find_obstacles(settings: GcpNaming, args: NamingArgs) -> Iterator[str]:
     """Yields why the health port can't be opened. One health check asks all regions at the same port."""
     check = settings.health_check
     if check.kind != "https":
-        yield "tcp checks go to the brokers' own port (https checks need dr.fence or a Failover)"
+        yield "tcp checks go to the brokers' own port (https checks need a standby)"
     elif check.port != PRIMARY_PORT:
         yield f"health_check.port is {check.port}"
     for region in args.order:

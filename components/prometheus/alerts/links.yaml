@@ -26,10 +26,6 @@
     - record: warren:link_lag_seconds
       expr: >-
         max by (link, kind, from, to, by) (warren_link_lag_seconds{job="warren-warden"${from_not_lost}${to_not_lost}})
-    - record: warren:mark_age_seconds
-      expr: max by (source, vhost, queue) (warren_mark_age_seconds{job="warren-warden"${source_not_lost}})
-    - record: warren:copy_complete
-      expr: min by (link, source, vhost, exchange) (warren_copy_complete{job="warren-warden"${source_not_lost}})
     - record: warren:peer_reachable
       expr: max by (peer) (warren_peer_reachable{job="warren-warden"${peer_not_lost}})
 
@@ -58,7 +54,7 @@
     two is. For the failover see [disaster-recovery.md](disaster-recovery.md).
 
     A peer that sends no heartbeats still counts as reachable while the peer takes the messages of an exchange
-    federation or of standby copies. The broken link then raises [LinkSilent](#linksilent) instead.
+    federation. The broken link then raises [LinkSilent](#linksilent) instead.
 
     The alert inhibits those on links to the same `peer`. It does not fire
 
@@ -200,9 +196,6 @@
     The link is declared, but the region's agent has no figure of it: it never transferred anything, or its source is
     gone.
   remedy: "`warren status` says what is missing; `warren up` makes it again."
-
-- insert: legacy_link_rules
-  if: has_live_links
 
 # A replica that only falls behind raises the alerts on lag.
 - if: has_replicas

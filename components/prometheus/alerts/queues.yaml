@@ -71,7 +71,7 @@
     A message that crashes its consumers comes back for ever, unless the queue has a dead-letter exchange or a
     `delivery_limit`: see [Defaults](policies.md#defaults).
     [Queues of dead letters](monitoring.md#retries-and-dead-letters) are left out, and a retry queue's TTL is added to
-    the threshold. With [standby copies](replay.md) alone, a failover repeats the old message and all later ones.
+    the threshold.
 
 - alert: QueuesUnwatched
   expr: max(warren_client_queues_capped{job="warren-warden"}) == 1

@@ -1,7 +1,7 @@
 # The rules of fenced regions, from the agent's metrics (docs/roles.md). ../templates.py has the format of this file.
 
 - section: Roles
-  introduction: These alerts exist only where `dr.fence` is on ([roles.md](roles.md)).
+  introduction: These alerts exist only in a stack with a standby ([roles.md](roles.md)).
 
 - record: warren:region_open
   expr: max(warren_region_open{job="warren-warden"})
@@ -184,10 +184,8 @@
         `warren status` says which, and names such queues. Bring a standby back, run `up`, or leave the queues out of
         `dr.synchronous.queues`.
 
-- insert: legacy_standby_rules
-
 - section: Drills
-  introduction: This alert exists only where `dr.fence` is on.
+  introduction: This alert exists only in a stack with a standby.
 
 - alert: DrillOld
   if: thresholds.drill_age

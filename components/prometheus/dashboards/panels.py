@@ -17,7 +17,7 @@ from warren.components.prometheus.dashboards.model import (
 from warren.components.shared.names.prometheus import AGENT_JOB, BROKER_JOB
 
 NO_FENCE = "fencing is off"
-"""Shown for roles if `dr.fence` is off."""
+"""Shown for roles in a stack without fencing."""
 
 
 def broker_metric(metric: str) -> str:

@@ -26,7 +26,7 @@ RECOVERY = Dashboard(
                 stat_panel(
                     "Would lose the last",
                     Query(
-                        'max(warren:link_lag_seconds{kind=~"replication|copy",by="heartbeat"})',
+                        'max(warren:link_lag_seconds{kind="replication",by="heartbeat"})',
                         "lost",
                     ),
                     "Messages published since then have not arrived here.",
@@ -63,7 +63,7 @@ RECOVERY = Dashboard(
                     "Lag of standbys",
                     [
                         Query(
-                            'warren:link_lag_seconds{kind=~"replication|copy"}',
+                            'warren:link_lag_seconds{kind="replication"}',
                             "{{link}} by {{by}}",
                         )
                     ],

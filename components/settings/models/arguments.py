@@ -120,7 +120,7 @@ FailoverArguments = create_model(
     "FailoverArguments",
     __base__=Model,
     __doc__="Arguments of `Failover`.",
-    **take_fields_except(Dr, "shape", "replicate", "copies", "fence"),
+    **take_fields_except(Dr, "shape", "replicate", "fence"),
     **take_fields(Tls, "link_generations"),
     peers=_define_field(
         dict[Label, PeerRecord],

@@ -6,10 +6,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import BeforeValidator, Field
 
 from warren.components.settings.models.automatic import AutomaticFailover
-from warren.components.settings.models.copies import DrCopies
 from warren.components.settings.models.topology.exchanges import (
     build_exact_pattern,
     exchanges_in_use,
@@ -26,6 +25,8 @@ Shape = Literal["active-passive", "active-active", "none"]
 
 ALL_VHOSTS = ""
 """The key of the patterns that hold in every vhost. No vhost has this name."""
+
+NEEDS_STANDBY = "needs a standby with a replica; write dr.standby without dr.shape: none"
 
 _VHOST = "Their vhost, which the stack need not declare. By default all vhosts."
 
@@ -91,12 +92,24 @@ ROLE_KEYS = ("primary", "standby", "epoch", "lost", "opened_epoch")
 """The keys of `dr` that a promotion changes."""
 
 
+def _refuse_standby_copies(value: object) -> object:
+    if value in ("exchanges", "both"):
+        raise ValueError(
+            "standby copies are gone; remove this key. A deployed stack needs the steps of "
+            "docs/upgrading.md#standby-copies first"
+        )
+    return value
+
+
 class Dr(Model):
     """Roles of the regions, and what is replicated between them."""
 
     primary: Label = Field(description="The primary region, which applications connect to.")
     standby: list[Label] = Field(
-        default_factory=list, description="Regions that can become primary."
+        default_factory=list,
+        description="Regions that can become primary. Each keeps a replica of the primary's queues, and is "
+        "fenced: closed to applications until it is promoted. That needs RabbitMQ 4.3 or later. See "
+        "docs/replication.md.",
     )
     lost: list[Label] = Field(
         default_factory=list,
@@ -121,22 +134,14 @@ class Dr(Model):
         "it. An update at that epoch is no failover any more, and holds no change.",
     )
     shape: Shape = Field(
-        default="none",
-        description="active-passive: the primary and the standbys keep replicas of each other's queues, so "
-        "that any of them can become primary. active-active: all regions do, since each serves "
-        "its own traffic; with `fence`, another region takes over that of a lost one. none: only "
-        "the links under warren:links.",
+        default_factory=lambda given: "active-passive" if given.get("standby") else "none",
+        description="active-passive, the default with a standby: only the primary is open. active-active: "
+        "all regions are open and keep replicas of each other's queues, and another region takes over the "
+        "traffic of a lost one. none, the default without a standby: no replica and no fence, only the "
+        "links under warren:links. A change from or to none restarts the brokers one by one.",
     )
-    replicate: Literal["exchanges", "queues", "both"] | None = Field(
-        default=None,
-        description="What the shape takes to other regions. queues: the messages of every quorum queue and "
-        "stream, whoever declared it and however they came, and the definitions that applications and "
-        "people make; it needs fencing. exchanges: standby copies of what is published to declared "
-        "exchanges; each pair of regions and vhost becomes a link of kind copy, unless you declare that "
-        "link. both: the two together, for the change from one to the other. By default both, since a "
-        "running stack may have copies; exchanges if the stack chooses its copies, or can't have both. "
-        "Turning the replication of queues on or off restarts the brokers one by one. See "
-        "docs/replication.md. Standby copies are deprecated for RabbitMQ 4.3 and later: docs/replay.md.",
+    replicate: Annotated[Literal["queues"] | None, BeforeValidator(_refuse_standby_copies)] = Field(
+        default=None, description="Has no effect: every shape but none replicates the queues."
     )
     exclude: list[Exclusion] = Field(
         default_factory=list[Exclusion], description="Queues and streams that are not replicated."
@@ -146,28 +151,16 @@ class Dr(Model):
         description="Quorum queues that keep their order through every promotion: their publishers wait "
         "until the queue's old messages are restored. Queues with a single active consumer "
         "do so without being listed; other queues don't wait. The last messages of a lost region "
-        "still come late, when it is back. It needs the replication of queues.",
+        "still come late, when it is back. It needs a standby.",
     )
     synchronous: Synchronous | None = Field(
         default=None,
         description="Quorum queues that confirm a message only when a standby has it; off by default. It "
-        "needs active-passive and the replication of queues. Changing it restarts no broker. See "
+        "needs active-passive. Changing it restarts no broker. See "
         "docs/synchronous-queues.md.",
     )
-    copies: list[DrCopies] = Field(
-        default_factory=list[DrCopies],
-        description="Which vhosts get standby copies, and how; all vhosts by default. Deprecated for "
-        "RabbitMQ 4.3 and later: write dr.replicate: queues (docs/replay.md).",
-    )
-
     fence: bool | None = Field(
-        default=None,
-        description="Fencing: a region closes and refuses applications' connections unless it is the "
-        "primary of the highest epoch that it knows or, with active-active, while another "
-        "region has taken over its traffic. Links and operators stay connected. By default "
-        "true with active-passive if all regions that can become primary run RabbitMQ 4.3 or "
-        "later, otherwise false. Changing it restarts the brokers one by one. `warren "
-        "failover` requires it.",
+        default=None, description="Has no effect: every shape but none is fenced."
     )
     without_quorum: Literal["closed", "open"] = Field(
         default="closed",
@@ -182,6 +175,18 @@ class Dr(Model):
         "the primary, the standbys and a witness. Turning it on or off restarts the brokers one by one. See "
         "docs/automatic-failover.md.",
     )
+
+    def find_errors(self) -> Iterator[Finding]:
+        """Reports keys that contradict the shape."""
+        if self.replicates_queues and self.fence is False:
+            yield (
+                "fence",
+                "a standby is always fenced, since that decides whose queues count; remove this key, or "
+                "remove dr.standby",
+            )
+        for key in ("replicate", "fence"):
+            if getattr(self, key) and not self.replicates_queues:
+                yield key, f"{NEEDS_STANDBY}, or remove it"
 
     @property
     def witness(self) -> str | None:
@@ -200,8 +205,8 @@ class Dr(Model):
 
     @property
     def replicates_queues(self) -> bool:
-        """Whether the regions that can become primary keep replicas of each other's queues."""
-        return self.replicate in ("queues", "both")
+        """Whether the regions that can become primary are fenced, and replicate each other's queues."""
+        return self.shape != "none"
 
     def role(self, region: str) -> str:
         """Returns a region's role: primary, standby, witness, or active for all others."""

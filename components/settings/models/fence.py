@@ -1,4 +1,4 @@
-"""What follows from `dr.fence`: the fenced regions and users, and the links that carry heartbeats."""
+"""What follows from fencing: the fenced regions and users, and the links that carry heartbeats."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def build_fence(
     dr: Dr, links: Sequence[LinkBase], regions: Mapping[str, RegionBase] | None = None
 ) -> Fence | None:
     """Returns the stack's fence; None if fencing is off. It has no observers without `regions`."""
-    if not dr.fence:
+    if not dr.replicates_queues:
         return None
     members = fenced_regions(dr)
     routes = _list_observer_routes(dr, links, regions or {})
@@ -78,7 +78,7 @@ def _list_observer_routes(
     A region with fewer links could not hear of every promotion. With `dr.automatic` only voters count, since
     the primary needs their lease. The routes use the vhost of the replication of queues.
     """
-    if dr.automatic is not None or not dr.replicates_queues or not dr.standby:
+    if dr.automatic is not None:
         return []
     chosen = choose_heartbeat_links(list(regions), links)
     routes: list[ObserverRoute] = []
@@ -98,7 +98,7 @@ def _list_observer_routes(
 
 def fenced_regions(dr: Dr) -> tuple[str, ...]:
     """Returns the regions that can become primary, and a witness; empty if fencing is off."""
-    return dr.voters if dr.fence else ()
+    return dr.voters if dr.replicates_queues else ()
 
 
 def has_watchdog(dr: Dr, region: str, broker: Broker) -> bool:
@@ -106,7 +106,7 @@ def has_watchdog(dr: Dr, region: str, broker: Broker) -> bool:
 
     The automatic failover needs it for the lease. So do logins and protocols that those limits do not hold.
     """
-    if not (dr.fence and dr.replicates_queues and region in dr.candidates):
+    if not (dr.replicates_queues and region in dr.candidates):
         return False
     return (
         dr.automatic is not None

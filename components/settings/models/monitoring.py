@@ -62,11 +62,6 @@ class Thresholds(Model):
         default="60s",
         description="Lag of a link: messages of this time could be lost or late after a failover.",
     )
-    mark_age: Seconds = Field(
-        default="60s",
-        description="Age of an acknowledgement watermark in another region: a failover delivers the "
-        "messages of this time again.",
-    )
     clock_difference: Seconds = Field(
         default="1s",
         description="Difference between the clocks of two regions: the lag of links is wrong by as much.",

@@ -54,7 +54,7 @@ class HealthCheck(Model):
     )
     kind: Literal["tcp", "https"] | None = Field(
         default=None,
-        description="Protocol; by default https with dr.fence, otherwise tcp.",
+        description="Protocol; by default https with a standby, otherwise tcp.",
     )
     port: Annotated[int, Field(ge=1, le=65535)] | None = Field(
         default=None,

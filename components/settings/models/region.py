@@ -156,7 +156,7 @@ class Advertise(Model):
     )
     primary_port: Annotated[int, Field(ge=1, le=65535)] = Field(
         default=PRIMARY_PORT,
-        description="Port of the page /primary, which health checks request with dr.fence.",
+        description="Port of the page /primary, which health checks request in a stack with a standby.",
     )
 
 

@@ -62,10 +62,8 @@ def validate_automatic_failover(settings: Settings) -> Iterator[Finding]:
     if dr.shape != "active-passive":
         yield (
             key,
-            "replaces the one primary of a stack; write dr.shape: active-passive, or remove it",
+            "replaces the one primary by a standby; write dr.standby without dr.shape, or remove it",
         )
-    elif not dr.replicates_queues:
-        yield key, "promotes the most complete replica; write dr.replicate: queues, or remove it"
     elif len(dr.voters) < MIN_VOTERS:
         yield (
             key,

@@ -42,13 +42,13 @@ def compute_client_failover(settings: Settings) -> ClientFailover | None:
     if dr.automatic is not None:
         opens = math.ceil(duration_ms(dr.automatic.lease) / 1000) + ELECTION_SECONDS
     by_name = None
-    if dr.fence and naming is not None and not naming.is_moved_by_updates():
+    if dr.replicates_queues and naming is not None and not naming.is_moved_by_updates():
         # The old primary fails its checks while its lease runs out.
         moves = max(naming.compute_seconds_to_fail(), opens + naming.compute_seconds_to_pass())
         by_name = moves + naming.ttl
     return ClientFailover(
         since="promotion" if dr.automatic is None else "loss",
-        host_list_seconds=opens if dr.fence else None,
+        host_list_seconds=opens if dr.replicates_queues else None,
         global_name_seconds=by_name,
         ttl_seconds=None if naming is None else naming.ttl,
         heartbeat_seconds=max(

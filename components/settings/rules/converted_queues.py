@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from warren.components.settings.models.dr import NEEDS_STANDBY
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
 
-_NO_PLUGIN = (
-    "needs the plugin that replicates queues; write dr.replicate: queues, with a standby and RabbitMQ 4.3 "
-    "or later, or remove this key"
-)
+_NO_PLUGIN = f"{NEEDS_STANDBY}, or remove this key"
 
 
 def validate_conversion(settings: Settings) -> Iterator[Finding]:

@@ -29,7 +29,7 @@ def default_backlog_bytes(
     """Returns the default maximum size of each link's queue, by region, in bytes.
 
     An eighth of the free disk space. More than four such queues share one half, since the rest is for
-    applications and copies. So adding up to four links does not change the others.
+    applications and replicas. So adding up to four links does not change the others.
     """
     queues = Counter({name: len([*list_local_backlogs(topology, name)]) for name in regions})
     for link in links:
@@ -43,8 +43,10 @@ def default_backlog_bytes(
 def default_stream_bytes(
     regions: Mapping[str, RegionBase], links: Sequence[LinkBase], topology: Topology
 ) -> dict[str, int]:
-    """Returns the default maximum size of each copy's stream, by region, in bytes: an eighth of the free disk
-    space; more than two share a quarter."""
+    """Returns the maximum size of each history that a standby keeps for backups, by region, in bytes.
+
+    An eighth of the free disk space; more than two share a quarter.
+    """
     streams: Counter[str] = Counter()
     for link in links:
         streams[link.to] += link.count_streams(link.find_vhost(topology.vhosts))
@@ -55,7 +57,7 @@ def default_stream_bytes(
 
 
 def validate_disk_budget(settings: Settings) -> Iterator[Finding]:
-    """Reports regions with standby copies whose disks the links could fill."""
+    """Reports regions with such histories whose disks the links could fill."""
     regions, links, topology = settings.regions, settings.links, settings.topology
     backlog, stream = (
         default_backlog_bytes(regions, links, topology),
@@ -76,5 +78,5 @@ def validate_disk_budget(settings: Settings) -> Iterator[Finding]:
                 f"links may use {format_size(needed)} on each broker, and {format_size(most)} are "
                 "available (80 % "
                 f"of {region.broker.storage} less disk_free_limit); more could cause a disk alarm. "
-                "Lower max_bytes and max_backlog of the region's links, or raise storage",
+                "Lower max_backlog of the region's links, or raise storage",
             )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from warren.components.settings.models.dr import NEEDS_STANDBY
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.models.naming import global_names, record_type_of_region
 from warren.components.settings.models.region import RegionBase
@@ -100,8 +101,7 @@ def validate_health_checks(settings: Settings) -> Iterator[Finding]:
     if not fenced:
         yield (
             ("naming", "health_check", "kind"),
-            "https works only with dr.fence, since regions do not know their role without it; write "
-            "tcp, or dr.fence: true with dr.shape: active-passive",
+            f"https asks a region for its role, and so {NEEDS_STANDBY}, or write tcp",
         )
     for name in settings.dr.candidates if fenced else ():
         advertise = settings.regions[name].advertise

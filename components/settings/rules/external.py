@@ -140,12 +140,7 @@ def validate_federation_policies(settings: Settings) -> Iterator[Finding]:
                 continue
             loc = ("topology", "vhosts", name, "policies", key, "pattern")
             links = [link for link in settings.links if link.vhost == name]
-            copies = (
-                f"warren.copy.{region}.{x}" for region in settings.regions for x in vhost.exchanges
-            )
-            own = find_matching_link_object(policy.pattern) or next(
-                (x for x in copies if matches_pattern(policy.pattern, x)), None
-            )
+            own = find_matching_link_object(policy.pattern)
             if own is not None:
                 yield (
                     loc,

@@ -19,7 +19,7 @@ from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 def can_follow_primary(settings: Settings) -> bool:
     """Returns whether the stack has one open region at a time, and the plugin that acts on that."""
-    return settings.dr.shape == "active-passive" and settings.dr.replicates_queues
+    return settings.dr.shape == "active-passive"
 
 
 def has_primary_end(settings: Settings, link: LinkBase) -> bool:
@@ -78,17 +78,11 @@ def _find_obstacles(settings: Settings, link: LinkBase) -> Iterator[tuple[str, s
     )
     if dr.shape == "active-active":
         yield key, "with dr.shape: active-active several regions are open; write a region's name"
-    elif dr.shape != "none" and not dr.replicates_queues:
-        yield (
-            key,
-            "follows the primary only with the replication of queues, which keeps its backlog; write "
-            "dr.replicate: queues, or a region's name",
-        )
     elif other in _list_primaries(settings):
         yield (
             other_key,
             f"'{other}' can be the primary itself, and the link would then lead from it to it; write "
-            f"another region. A standby gets the primary's messages by {name_key('dr.replicate')}",
+            "another region. A standby gets the primary's messages by the replication",
         )
     elif dr.shape != "none":
         yield from link.find_obstacles_to_following(key)

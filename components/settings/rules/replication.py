@@ -1,13 +1,12 @@
-"""Rules of `dr.replicate`: the links that it makes, what it leaves out, and what it can't stand beside."""
+"""Rules of the replication: the links that it makes, what it leaves out, and what it can't stand beside."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from itertools import permutations
-from typing import Any, cast
 
 from warren.components.settings.models.backup import Backup
-from warren.components.settings.models.dr import Dr, OrderedQueues, list_exclusions
+from warren.components.settings.models.dr import NEEDS_STANDBY, Dr, OrderedQueues, list_exclusions
 from warren.components.settings.models.links.base import LinkBase, enumerate_links
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.stack import Settings
@@ -29,35 +28,15 @@ from warren.components.settings.validation.model import Finding
 from warren.components.shared.argument_names import is_stack_shaped, name_key
 
 
-def add_default_replication(values: Mapping[str, Any]) -> dict[str, Any] | None:
-    """Returns a stack's values with `dr.replicate: both`; None if they say what goes to other regions.
-
-    The copies stay: the stack may be running, and a failover needs them until its replicas are complete.
-    """
-    dr, links = values.get("dr"), values.get("links")
-    if not isinstance(dr, Mapping):
-        return None
-    given = cast("Mapping[str, Any]", dr)
-    declares_copy = isinstance(links, list) and any(
-        isinstance(link, Mapping) and cast("Mapping[str, Any]", link).get("kind") == "copy"
-        for link in cast("list[Any]", links)
-    )
-    if given.get("replicate") or given.get("shape", "none") == "none":
-        return None
-    if given.get("copies") or declares_copy:
-        return None
-    return {**values, "dr": {**given, "replicate": "both"}}
-
-
 def make_replication_links(dr: Dr, backup: Backup | None) -> list[ReplicationLink]:
     """Returns a link each way between all regions that can become primary."""
     backed_up = None if backup is None else backup.queues
-    pairs = permutations(dr.candidates, 2) if dr.replicates_queues and dr.shape != "none" else ()
+    pairs = permutations(dr.candidates, 2) if dr.replicates_queues else ()
     return [ReplicationLink.from_regions(source, target, backed_up) for source, target in pairs]
 
 
 def validate_replication(settings: Settings) -> Iterator[Finding]:
-    """Finds keys that have no effect with `dr.replicate`, or that contradict it."""
+    """Finds keys that have no effect without the replication, or that contradict it."""
     dr = settings.dr
     selections = {
         ("exclude",): dr.exclude,
@@ -67,26 +46,12 @@ def validate_replication(settings: Settings) -> Iterator[Finding]:
     if not dr.replicates_queues:
         for key, items in selections.items():
             if items:
-                yield (
-                    ("dr", key[0]),
-                    "has no effect without dr.replicate: queues; add that, or remove it",
-                )
+                yield ("dr", key[0]), f"{NEEDS_STANDBY}, or remove it"
         return
-    if dr.shape == "none":
-        yield (
-            ("dr", "replicate"),
-            "has no effect with dr.shape: none; write dr.shape: active-passive",
-        )
     if dr.synchronous is not None and dr.shape == "active-active":
         yield (
             ("dr", "synchronous"),
             "needs one primary with standbys; write dr.shape: active-passive, or remove it",
-        )
-    if dr.replicate == "queues" and dr.copies:
-        yield (
-            ("dr", "copies"),
-            "has no effect with dr.replicate: queues, which replicates all vhosts; name what has to "
-            "stay out in dr.exclude, and remove dr.copies",
         )
     for key, items in selections.items():
         for number, item in enumerate(items):
@@ -150,22 +115,26 @@ def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
     dr = settings.dr
     exclusions = list_exclusions(dr, Topology())
     whole = {name for name, patterns in exclusions.items() if patterns is None}
+    without_replica = (
+        ". For links alone, without a replica, write dr.shape: none"
+        if is_stack_shaped() and "shape" not in dr.model_fields_set
+        else ""
+    )
     for number, link in enumerate_links(settings.links):
         follows = link.primary_end == "to" or has_primary_end(settings, link)
-        fills_queues = link.kind != "copy" and not follows
-        if fills_queues and link.to in dr.candidates and link.vhost not in whole:
+        if not follows and link.to in dr.candidates and link.vhost not in whole:
             yield (
                 ("links", number),
-                f"puts messages into the queues of '{link.to}', from where {name_key('dr.replicate')} "
+                f"puts messages into the queues of '{link.to}', from where the replication "
                 f"would move them to the primary as duplicates; {_suggest_following(dr, link)}add {{vhost: "
-                f"{link.vhost}}} to {name_key('dr.exclude')}, or remove the link",
+                f"{link.vhost}}} to {name_key('dr.exclude')}, or remove the link{without_replica}",
             )
     for name, vhost in settings.topology.vhosts.items():
         if dr.shape == "active-passive" and name not in whole:
             for place in _list_feeders(settings, vhost):
                 yield (
                     ("topology", "vhosts", name, *place),
-                    f"runs in a standby too, so with {name_key('dr.replicate')} its messages would come "
+                    "runs in a standby too, so with the replication its messages would come "
                     "twice; write regions: "
                     f"[primary]{' for its upstreams' if place[0] == 'policies' else ''}, or add {{vhost: "
                     f"{name}}} to {name_key('dr.exclude')}",
@@ -176,15 +145,6 @@ def _suggest_following(dr: Dr, link: LinkBase) -> str:
     is_possible = dr.shape == "active-passive" and link.from_ not in dr.candidates
     remedy = "write to: primary" if is_stack_shaped() else "pass the Failover as the target"
     return f"{remedy}, or " if is_possible else ""
-
-
-def has_federation_policy_in_standby(settings: Settings) -> bool:
-    """Returns whether a standby has a policy that federates exchanges, with or without its upstreams."""
-    return settings.dr.shape == "active-passive" and any(
-        _is_exchange_federation(policy) and _is_in_several_candidates(settings.dr, policy)
-        for vhost in settings.topology.vhosts.values()
-        for policy in vhost.policies.values()
-    )
 
 
 def _is_exchange_federation(policy: Policy) -> bool:
@@ -238,13 +198,3 @@ def list_duplicating_shovels(settings: Settings, vhost: Vhost) -> Iterator[str]:
             and _is_in_several_candidates(settings.dr, shovel)
         ):
             yield key
-
-
-def validate_replication_fence(settings: Settings) -> Iterator[Finding]:
-    """Refuses a replication without fencing, which decides whose queues count."""
-    dr = settings.dr
-    if dr.replicates_queues and dr.shape != "none" and not dr.fence:
-        yield (
-            ("dr", "replicate"),
-            "needs fencing, and so RabbitMQ 4.3 or later; write dr.fence: true, or replicate: exchanges",
-        )

@@ -6,14 +6,14 @@ yields a key's path and what to write. It ends by itself when it reads a value w
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any, cast
 
 from pydantic import ValidationError
 
 from warren.components.settings.errors import translate_validation_error
-from warren.components.settings.models.links.base import PRIMARY, enumerate_links
+from warren.components.settings.models.links.base import enumerate_links
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules import (
     dns_names,
@@ -37,9 +37,8 @@ from warren.components.settings.rules.certificates import (
     validate_standby_client_ca,
 )
 from warren.components.settings.rules.converted_queues import validate_conversion
-from warren.components.settings.rules.copies_hooks import Rule, import_copies_settings
 from warren.components.settings.rules.disk_budget import validate_disk_budget
-from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
+from warren.components.settings.rules.fence import validate_fence
 from warren.components.settings.rules.load_balancers import find_unusable_load_balancers
 from warren.components.settings.rules.monitoring import validate_remote_write
 from warren.components.settings.rules.primary_links import (
@@ -50,11 +49,8 @@ from warren.components.settings.rules.primary_links import (
 )
 from warren.components.settings.rules.private_names import is_private_stack
 from warren.components.settings.rules.replication import (
-    add_default_replication,
-    has_federation_policy_in_standby,
     make_replication_links,
     validate_replication,
-    validate_replication_fence,
 )
 from warren.components.settings.rules.routing_loops import validate_link_routes
 from warren.components.settings.validation.model import (
@@ -65,20 +61,7 @@ from warren.components.settings.validation.model import (
     report_and_drop_invalid,
 )
 
-
-def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding]]:
-    """Returns the settings, and what is wrong with them. If anything is, they are incomplete."""
-    if (with_replication := add_default_replication(values)) is not None:
-        settings, errors = _validate_as_given(with_replication)
-        # Deployed stacks with such a policy have copies alone; the replication would restart their brokers.
-        is_default = not errors and not has_federation_policy_in_standby(settings)
-        needs_it = {"exclude", "ordered", "synchronous", "automatic"} & values["dr"].keys()
-        follows = PRIMARY in list_link_ends(values) and PRIMARY not in vars(settings).get(
-            "regions", ()
-        )
-        if is_default or needs_it or follows:
-            return settings, errors
-    return _validate_as_given(values)
+Rule = Callable[[Settings], Iterator[Finding]]
 
 
 def list_link_ends(values: Mapping[str, Any]) -> list[Any]:
@@ -92,7 +75,8 @@ def list_link_ends(values: Mapping[str, Any]) -> list[Any]:
     ]
 
 
-def _validate_as_given(values: Mapping[str, Any]) -> tuple[Settings, list[Finding]]:
+def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding]]:
+    """Returns the settings, and what is wrong with them. If anything is, they are incomplete."""
     errors: list[Finding] = []
     try:
         settings = Settings.model_validate(values)
@@ -136,25 +120,17 @@ def _add_derived_settings(settings: Settings) -> Settings:
             raise InvalidValueError("links")
     all_links = [
         *settings.links,
-        *import_copies_settings().make_links(settings),
         *make_replication_links(settings.dr, settings.backup),
         *make_witness_links(settings.dr),
     ]
     dr, naming = settings.dr, settings.naming
-    if dr.fence is None:
-        fence = is_fenced_by_default(dr, settings.regions, all_links)
-        dr = dr.model_copy(update={"fence": fence})
     with suppress(InvalidValueError):
         naming = naming and naming.with_defaults(
-            fenced=bool(dr.fence), is_private=is_private_stack(settings)
+            fenced=dr.replicates_queues, is_private=is_private_stack(settings)
         )
         if naming is not None and dr.automatic is not None:
             naming = naming.with_fast_defaults()
-    return settings.model_copy(update={"links": all_links, "dr": dr, "naming": naming})
-
-
-def _validate_copies(settings: Settings) -> Iterator[Finding]:
-    yield from chain_findings(*(rule(settings) for rule in import_copies_settings().RULES))
+    return settings.model_copy(update={"links": all_links, "naming": naming})
 
 
 def _validate_lab_monitoring_image(settings: Settings) -> Iterator[Finding]:
@@ -180,7 +156,6 @@ _RULES: tuple[Rule, ...] = (
     validate_automatic_failover,
     regions.find_shared_clusters,
     regions.validate_shape,
-    _validate_copies,
     validate_replication,
     validate_conversion,
     validate_primary_links,
@@ -205,7 +180,6 @@ _RULES: tuple[Rule, ...] = (
 
 _RULES_OF_ALL_LINKS: tuple[Rule, ...] = (
     validate_fence,
-    validate_replication_fence,
     links.validate_link_names,
     links.validate_link_generations,
     links.find_unreachable_upstreams,

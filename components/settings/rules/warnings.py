@@ -15,7 +15,6 @@ from warren.components.settings.rules.certificates import list_certificate_warni
 from warren.components.settings.rules.dns_names import list_name_server_warnings
 from warren.components.settings.rules.external_dns import list_external_dns_warnings
 from warren.components.settings.rules.external_warnings import list_external_warnings
-from warren.components.settings.rules.fence import list_fence_warnings
 from warren.components.settings.rules.load_balancers import (
     list_annotation_warnings,
     list_obstacle_warnings,
@@ -51,7 +50,6 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_protection_warnings(settings.dr, settings.links, settings.topology),
         *dict.fromkeys(list_failover_warnings(settings)),
         *list_automatic_failover_warnings(settings),
-        *list_fence_warnings(settings),
         *list_synchronous_warnings(settings),
         *list_standby_warnings(settings),
         *list_series_warnings(settings),

@@ -21,4 +21,4 @@ config:
       audit:
         exchanges: { events: {} }
         queues: { events: {} }
-  warren:dr: { primary: east, standby: [west] }
+  warren:dr: { primary: east, standby: [west], shape: none }

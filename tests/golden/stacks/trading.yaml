@@ -27,5 +27,5 @@ config:
         exchanges: { orders: { type: topic } }
         queues: { orders.work: { max_length: 5000000, overflow: reject-publish } }
         bindings: [{ exchange: orders, queue: orders.work, routing_key: "#" }]
-  warren:dr: { primary: use1, standby: [weu] }
+  warren:dr: { primary: use1, standby: [weu], shape: none }
   warren:naming: { cloud: aws, account: "123456789012" }

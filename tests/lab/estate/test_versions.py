@@ -30,7 +30,8 @@ def _mixed(config: dict[str, Any]) -> dict[str, Any]:
     own."""
     del config["warren:lab"]
     # The older series can neither be fenced nor replicate queues.
-    del config["warren:dr"]["shape"], config["warren:dr"]["replicate"]
+    config["warren:dr"]["shape"] = "none"
+    del config["warren:dr"]["replicate"]
     federate_orders(config)
     config["warren:namespace"] = "mixed"
     config["warren:domain"] = "mixed.lab"

@@ -1,7 +1,7 @@
 """Alerts that fire for real: what goes wrong is told to a webhook, with its severity, and so is its end.
 
-A stack of its own on a lab of its own: two fenced regions of one broker that replicate queues. Standby copies
-and a link of federation run beside that, since the rules and dashboards read their series too. The tests
+A stack of its own on a lab of its own: two fenced regions of one broker that replicate queues. A federation
+and a shovel run beside that, since the rules and dashboards read their series too. The tests
 build on one another, in their order. Faults overlap, so that all waits are one; the region is cut off last,
 since that makes what follows from it quiet.
 """
@@ -44,18 +44,15 @@ from warren.lab.monitoring import MONITORING
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab, pytest.mark.soak]
 
-OUTBOUND_QUEUE, HOLES = "warren.tee.west.orders", "warren.holes.west.orders"
-COPY = "warren.copy.east.orders"
+LINKED = "tidings"
 INTRUDER = "reader"
 MESSAGES = 150
 
 FIRED = {
     ("MemoryAlarm", "west"): "critical",
-    # The shovel of west's copy is gone: nothing comes by it, and what waits for it is dropped.
+    # West's upstream is gone: nothing comes by it, and messages wait for it.
     ("LinkSilent", "west"): "critical",
-    ("MarkStale", "west"): "warning",
     ("LinkLagging", "east"): "warning",
-    ("CopyIncomplete", "west"): "warning",
     ("LinkDown", "west"): "warning",
     ("QueueDeep", "east"): "warning",
     ("QueueOld", "east"): "warning",
@@ -85,7 +82,6 @@ class Watched(Roles):
                 "queue_ready": MESSAGES // 2,
                 "queue_age": "20s",
                 "link_lag": "20s",
-                "mark_age": "20s",
             },
             alerts={
                 name: {"for": "0s"}
@@ -98,7 +94,7 @@ class Watched(Roles):
         vhosts[VHOST]["queues"]["dead"] = {}
         vhosts[VHOST]["queues"]["orders.work"]["dead_letter_exchange"] = "dead"
         vhosts[VHOST]["bindings"].append({"exchange": "dead", "queue": "dead", "routing_key": ""})
-        vhosts["tidings"] = {
+        vhosts[LINKED] = {
             "exchanges": {"posts": {}},
             "queues": {"readers": {}},
             "bindings": [{"exchange": "posts", "queue": "readers", "routing_key": "#"}],
@@ -107,12 +103,14 @@ class Watched(Roles):
             role: {"role": role, "vhosts": list(vhosts)} for role in ("producer", "consumer")
         }
         config["warren:dr"] |= {
-            "replicate": "both",
-            "copies": [{"vhost": VHOST}],
-            "exclude": [{"vhost": "tidings"}],
+            "exclude": [{"vhost": LINKED}],
         }
-        ends = {"from": "east", "to": "west", "vhost": "tidings"}
-        config["warren:links"] = [{"kind": "federation", **ends, "exchanges": "^posts$"}]
+        ends = {"from": "east", "to": "west", "vhost": LINKED}
+        config["warren:links"] = [
+            {"kind": "federation", **ends, "exchanges": "^posts$"},
+            {"kind": "shovel", **ends, "name": "notes", "mode": "copy"}
+            | {"source": {"exchange": "amq.topic"}, "destination": {"exchange": "amq.topic"}},
+        ]
 
     def writes(self, region: str, path: str, body: object) -> None:
         """By the management API, which answers at once where a machine is busy with all of this."""
@@ -189,19 +187,14 @@ def _gets_past_the_fence(stack: Watched, region: str) -> None:
             time.sleep(1)
 
 
-def _is_not_copied(stack: Watched) -> None:
-    """The copy's shovel is taken away by hand, and what waits for it is dropped, for a moment."""
-    stack.deletes("west", f"parameters/shovel/{VHOST}/{COPY}")
-    bound = {"max-length-bytes": 500, "overflow": "drop-head"}
-    policy = {
-        "pattern": f"^{OUTBOUND_QUEUE}$",
-        "definition": bound,
-        "apply-to": "queues",
-        "priority": 200,
-    }
-    stack.writes("east", f"policies/{VHOST}/test", policy)
-    stack.publish_to("east", MESSAGES)
-    stack.deletes("east", f"policies/{VHOST}/test")
+def _is_not_federated(stack: Watched) -> None:
+    """The federation's upstream is taken away by hand."""
+    with LiveRegion(stack.outputs, "west", stack.directory).management() as management:
+        (upstream,) = management.get(f"/api/parameters/federation-upstream/{LINKED}")
+    stack.deletes("west", f"parameters/federation-upstream/{LINKED}/{upstream['name']}")
+    post = {"routing_key": "a", "payload": "news", "payload_encoding": "string", "properties": {}}
+    with LiveRegion(stack.outputs, "east", stack.directory).management() as management:
+        management.post(f"/api/exchanges/{LINKED}/posts/publish", post)
 
 
 def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> None:
@@ -209,7 +202,6 @@ def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> N
         poll_until(lambda at=region: len(query_series(stack, at, "up == 1")) == 3)
         with pytest.raises(Lost):
             stack.connect(region, "nobody", "wrong")
-    poll_until(lambda: query_series(stack, "west", "warren:copy_complete == 1"))
     # Links that run for the first time were told to be down, since no alert waits here.
     firing = 'ALERTS{alertname!="Watchdog",alertstate="firing"}'
     poll_until(lambda: not any(query_series(stack, region, firing) for region in ("east", "west")))
@@ -225,15 +217,14 @@ def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> N
     _certificate_ends(stack, "east")
     begins("ClosedRegionReached")
     _gets_past_the_fence(stack, "west")
-    begins("LinkDown", "LinkSilent", "MarkStale", "LinkLagging", "QueueDeep", "QueueOld")
-    _is_not_copied(stack)
+    begins("LinkDown", "LinkSilent", "LinkLagging", "QueueDeep", "QueueOld")
+    _is_not_federated(stack)
+    stack.publish_to("east", MESSAGES)
     begins("MemoryAlarm")
     stack.uses_at_most("west", "0.001")
-    hidden = "CopyIncomplete"  # what a copy lacks is heard of by what comes through it
-    waiting = {key for key in FIRED if key[0] != hidden}
     try:
         poll_until(
-            lambda: all(stack.hook.find_first_notice(name, "firing", at) for name, at in waiting)
+            lambda: all(stack.hook.find_first_notice(name, "firing", at) for name, at in FIRED)
         )
     finally:
         print(
@@ -243,9 +234,7 @@ def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> N
             ),
         )
         stack.uses_at_most("west", "0.6")
-    begins(hidden)
     stack.up("east", 1)
-    poll_until(lambda: stack.hook.find_first_notice(hidden, "firing", "west"))
     for (name, region), severity in FIRED.items():
         moment, item = stack.hook.about(name, "firing", region)[0]
         assert item["labels"]["severity"] == severity, name
@@ -257,7 +246,7 @@ def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> N
 
 def test_each_alert_resolves_after_the_repair(stack: Watched) -> None:
     mended = time.monotonic()
-    for region, queue in (("east", QUEUE), ("west", QUEUE), ("east", HOLES)):
+    for region, queue in (("east", QUEUE), ("west", QUEUE)):
         stack.deletes(region, f"queues/{VHOST}/{queue}/contents")
     # That a closed region is written to is told for five minutes after: that one's end is awaited last.
     waiting = {key for key in FIRED if key[0] != "ClosedRegionReached"}

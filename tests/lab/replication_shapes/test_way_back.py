@@ -32,8 +32,8 @@ class Leaving(Replicated):
         users = {USER: {"role": "application", "permissions": {VHOST: EVERYTHING}}}
         config["warren:topology"] = {"vhosts": {VHOST: vhost}, "users": users}
         if self.steps == 2:
-            config["warren:dr"]["replicate"] = "exchanges"
-            del config["warren:dr"]["fence"]
+            config["warren:dr"]["shape"] = "none"
+            del config["warren:dr"]["fence"], config["warren:dr"]["replicate"]
             config["warren:broker"]["configuration"]["additional"] = {RELAXED: True}
             config["warren:accept_loss"] = ["vhost/warren.replication"]
 

@@ -24,8 +24,8 @@ OLD = f"lab.local/rabbitmq:{SERIES}"
 @pytest.fixture(scope="module")
 def stack_text() -> str:
     # The older series can't replicate queues.
-    copied = STACK.replace("replicate: queues", "copies: [{ vhost: shop, exchanges: ^orders$ }]")
-    return copied.replace(BUILT, f'{OLD}\n    version: "{SERIES}"').replace(
+    plain = STACK.replace("shape: active-passive\n    replicate: queues", "shape: none")
+    return plain.replace(BUILT, f'{OLD}\n    version: "{SERIES}"').replace(
         "[east, west] }", f"[east, west], rabbitmq: ['{SERIES}', '4.3'] }}"
     )
 
@@ -62,10 +62,7 @@ def test_an_upgrade_is_refused_with_an_alarm_and_then_goes_standby_first(
     ]
     assert pods == sorted(pods, key=lambda pod: pod["metadata"]["creationTimestamp"])
     assert {item["image"] for pod in pods for item in pod["spec"]["containers"]} == {NEW}
-    kept_off = "    fence: false\n"
-    assert (
-        site.file.read_text() == text.replace(OLD, NEW).replace(f'"{SERIES}"', '"4.3"') + kept_off
-    )
+    assert site.file.read_text() == text.replace(OLD, NEW).replace(f'"{SERIES}"', '"4.3"')
     assert standby_revisions() == revisions + 1, "the standby restarted more than once"
     assert site.ask("up")["changed"] == []
 

@@ -13,7 +13,7 @@ import pytest
 from benchmarks import agent, testbed
 from benchmarks.__main__ import evaluate_aims
 from benchmarks.cpu_usage import CpuLoad, RegionCpu, busy_share, usage_between
-from benchmarks.testbed import COPIED, FEDERATED, Testbed
+from benchmarks.testbed import Testbed
 from warren.components.settings import parse
 from warren.lab.api import Lab
 from warren.lab.cgroups import CpuUsage
@@ -87,23 +87,14 @@ def test_paused_agents_are_resumed_after_an_exception(
 
 
 @pytest.mark.parametrize(
-    ("copied", "lag", "cores", "memory", "missed"),
-    [
-        (600, 299, 0.029, 99, 0),
-        (599, 299, 0.029, 99, 1),
-        (600, 300, 0.029, 99, 2),
-        (600, 299, 0.03, 100, 2),
-    ],
+    ("lag", "cores", "memory", "missed"),
+    [(299, 0.029, 99, 0), (300, 0.029, 99, 1), (299, 0.03, 100, 2)],
 )
 def test_missed_benchmark_targets_are_reported(
-    copied: float, lag: float, cores: float, memory: int, missed: int
+    lag: float, cores: float, memory: int, missed: int
 ) -> None:
-    found = evaluate_aims(
-        {"alone": 1000, COPIED: copied},
-        {FEDERATED: lag, COPIED: lag},
-        agent.AgentCost(cores, 0.001, memory * 2**20),
-    )
-    assert len(found) == 5
+    found = evaluate_aims(lag, agent.AgentCost(cores, 0.001, memory * 2**20))
+    assert len(found) == 3
     assert [str(aim).strip().split(":")[0] for aim in found].count("MISSED") == missed
 
 

@@ -26,7 +26,7 @@ def test_downtime_stays_within_the_budget() -> None:
 def test_budget_assumptions_match_the_finance_stack() -> None:
     config = yaml.safe_load((FOLDER / "Pulumi.finance.yaml").read_text("utf-8"))["config"]
     assert config["warren:broker"]["replicas"] == BROKERS
-    assert config["warren:dr"]["fence"] is True, "there is no failover without"
+    assert config["warren:dr"].get("shape") != "none", "there is no failover without"
     # A zone has two of five at most: the others are a majority.
     assert -(-BROKERS // 3) < BROKERS / 2
 

@@ -28,8 +28,7 @@ def test_stack_file_is_valid_and_replicates_to_a_fenced_standby(page: str, patte
     config = {key.removeprefix("warren:"): value for key, value in stack_file["config"].items()}
     config.pop("lab", None)
     dr = parse(config).dr
-    assert (dr.primary, list(dr.standby), dr.fence) == ("east", ["west"], True)
-    assert dr.replicate == "queues"
+    assert (dr.primary, list(dr.standby), dr.replicates_queues) == ("east", ["west"], True)
 
 
 def test_recording_replaces_only_the_output_blocks() -> None:

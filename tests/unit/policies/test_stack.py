@@ -91,10 +91,6 @@ KEPT = {
     "upstream-safe": ESTATE,
     "queues-replicated": ESTATE,
     "limits": LIMITED,
-    "copies": {
-        "queues": [{"vhost": "v", "name": "warren.copy.use1.orders"}],
-        "policies": [{**BOUND, "pattern": r"^warren\.copy\.use1\.orders$"}],
-    },
     "outbound queues": {**OUTBOUND_QUEUE, "policies": [{**BOUND, "pattern": OUTBOUND_PATTERN}]},
     "backlogs": {
         "users": [LINK],
@@ -102,7 +98,7 @@ KEPT = {
         "policies": [{**BOUND, "pattern": "^federation: x -> w$"}],
     },
 }
-OF = dict.fromkeys(("copies", "outbound queues", "backlogs"), "backlog-bounded")
+OF = dict.fromkeys(("outbound queues", "backlogs"), "backlog-bounded")
 
 
 @pytest.mark.parametrize(

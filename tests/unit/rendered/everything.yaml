@@ -55,7 +55,7 @@ config:
   warren:backup:
     to: { s3: { bucket: backups, endpoint: "https://s3.example.com:9000", secret_name: s3, namespace: s3 } }
     regions: { south: { volume: { claim: backups } }, east: { gcs: { bucket: backups } } }
-    exchanges: null
+    queues: null
   warren:links:
     - { kind: federation, from: north, to: south, vhost: shop, exchanges: ^orders$, message_ttl: null }
     - { kind: federation, from: south, to: north, vhost: shop, exchanges: ^orders$ }
@@ -80,4 +80,4 @@ config:
     prometheus: { storage: 50Gi, resources: { cpu_request: 200m, memory: 2Gi } }
     alertmanager: { storage: 2Gi, resources: { cpu_request: 50m, memory: 256Mi } }
     receivers: [{ name: hook, kind: webhook, url: "https://alerts.example.com:8443/hook" }]
-  warren:dr: { primary: north, standby: [south] }
+  warren:dr: { primary: north, standby: [south], shape: none }

@@ -53,11 +53,10 @@ def test_stacks_violate_no_policy_and_planted_violations_are_found(stack: str) -
 
 def test_the_replication_of_queues_breaks_no_policy_in_production(tmp_path) -> None:
     given = config("china-pair")
-    dr = {key: value for key, value in given["warren:dr"].items() if key != "copies"}
     changed = {
         **given,
         "warren:links": [],
-        "warren:dr": {**dr, "shape": "active-passive", "replicate": "queues"},
+        "warren:dr": {**given["warren:dr"], "shape": "active-passive"},
     }
     found = offline.make_plan(
         Project(ROOT, "warren", "china-pair", changed), StackState(tmp_path)

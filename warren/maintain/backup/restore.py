@@ -112,7 +112,7 @@ class Restore:
         if self.contents.queues and not has_replication(region.declared.document):
             yield (
                 f"These messages are restored by the replication's plugin, which {region.name} does not "
-                "run. Write dr.replicate: queues, or choose another region with --region."
+                "run. Give the region a standby, or choose another region with --region."
             )
         if into is None:
             if self.contents.counts and is_fenced(region.declared.document):

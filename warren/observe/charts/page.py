@@ -38,9 +38,8 @@ def render_dashboards_page(
     stack: str,
     figures: Sequence[RegionMetrics],
     span: TimeSpan,
-    link_kinds: frozenset[str] | None = None,
 ) -> str:
-    dashboards = list_dashboards(link_kinds)
+    dashboards = list_dashboards()
     end = datetime.datetime.fromtimestamp(span.moment, datetime.UTC)
     begin = end - datetime.timedelta(seconds=span.since)
     links = "".join(f'<a href="#{item.name}">{escape(_title(item))}</a>\n' for item in dashboards)

@@ -19,7 +19,6 @@ from typing import Any, cast
 
 import pulumi
 
-from warren.components.settings.models.links.registry import list_link_kinds
 from warren.components.shared.engine_protocol import IS_BASE
 from warren.errors import WarrenError
 from warren.plan.comparison.description import describe_project
@@ -171,7 +170,6 @@ def describe_here(
     if check_policies:
         # The policies are this version's, and need this version's components.
         importlib.import_module("warren.plan.policies")
-        list_link_kinds()  # which imports each kind once
     load_release_components(Path(directory))
     # The process ends after this, so skip the last garbage collection.
     atexit.register(gc.freeze)

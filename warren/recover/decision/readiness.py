@@ -14,7 +14,9 @@ from warren.recover.detection.unprotected import (
     list_obstacles,
 )
 
-UNFENCED = "fencing is inactive: dr.fence is off, or its agent has just started"
+UNFENCED = (
+    "fencing is inactive: the stack has no standby with a replica, or its agent has just started"
+)
 
 
 @dataclass(frozen=True)

@@ -90,7 +90,7 @@ class Failover:
             raise WarrenError(
                 f"Fencing is inactive in {self._to}, so applications could still connect to "
                 f"{self._lost} when it comes back.",
-                "If dr.fence is on, its agent has just started: try again in a few seconds.",
+                "If it keeps a replica, its agent has just started: try again in a few seconds.",
             )
         others = {name: region for name, region in self._regions.items() if name != self._to}
         region_roles = {self._to: own_role, **actions.fetch_roles(others)}

@@ -82,8 +82,8 @@ class Switchover:
                 refuse_standby_copies(links, self._outputs.primary, self._to, state)
             raise WarrenError(
                 f"Fencing is inactive in {self._to}, which a switchover needs.",
-                "If dr.fence is on, its agent has just started: try again in a few seconds. Otherwise change "
-                f"dr.primary, raise dr.epoch, and run {suggest_command('warren up')}.",
+                "If it keeps a replica, its agent has just started: try again in a few seconds. Otherwise "
+                f"change dr.primary, raise dr.epoch, and run {suggest_command('warren up')}.",
             )
         primary, epoch = roles.find_current_primary(
             region_roles, self._outputs.primary, self._outputs.epoch

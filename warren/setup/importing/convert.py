@@ -187,7 +187,7 @@ def _fit_to_replication(
     """Drops invalid values, and returns why queues can't be replicated to a standby."""
     # First without the replication, whose rules would remove what a standby can't replicate or fence.
     roles = values["dr"]
-    values["dr"] = {key: roles[key] for key in roles if key != "replicate"} | {"shape": "none"}
+    values["dr"] = roles | {"shape": "none"}
     drop_invalid_settings(values, stack, notes)
     restrict_logins(values["broker"], source, notes)
     settings = parse(values, stack)

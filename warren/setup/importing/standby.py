@@ -10,8 +10,8 @@ from warren.components.settings import Settings
 from warren.components.settings.errors import escape_control_characters
 from warren.components.settings.load import find_settings_errors
 from warren.components.settings.models.broker.broker import enabled_protocols
+from warren.components.settings.models.fence import MIN_FENCING_SERIES
 from warren.components.settings.models.links.base import PRIMARY
-from warren.components.settings.rules.fence import MIN_FENCING_SERIES
 from warren.components.settings.rules.protection import (
     Protection,
     format_names,

@@ -93,7 +93,7 @@ class Service(Model):
     )
     primary_node_port: Annotated[int, Field(ge=30000, le=32767)] | None = Field(
         default=None,
-        description="Fixed node port of the page /primary, which the Service also serves with dr.fence.",
+        description="Fixed node port of the page /primary, which the Service also serves with a standby.",
     )
     extra_ports: dict[Label, ExtraPort] = Field(
         default_factory=dict,

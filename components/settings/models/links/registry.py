@@ -7,7 +7,6 @@ import Pulumi.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cache
 from typing import Annotated
 
 from warren.components.settings.models.links.base import LinkBase
@@ -18,7 +17,6 @@ from warren.components.settings.models.links.shovel import ShovelLink
 from warren.components.settings.models.links.transports import SHOVEL, UPSTREAM, LinkTransport
 from warren.components.settings.models.links.witness import WitnessLink
 from warren.components.settings.validation.one_of import OneOf
-from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
 
 
 @dataclass(frozen=True)
@@ -63,7 +61,7 @@ _FEDERATION = (
     "federation-upstream-set",
 )
 
-_KINDS = (
+_BUILT_IN = (
     LinkKind(
         "federation",
         FederationLink,
@@ -107,14 +105,7 @@ _REPLICATION = LinkKind(
 _WITNESS = LinkKind("witness", WitnessLink, "warren.components.link_definitions.witness")
 """Likewise."""
 
-
-@cache
-def _load_kinds() -> dict[str, LinkKind]:
-    """Returns the registry. It is made on first use, since the standby copies import this module."""
-    kinds = list(_KINDS)
-    copies = import_copies_hooks(COPIES_COMPONENTS, "link_kind")
-    kinds.insert(1, copies.KIND)  # its place in the schema and in errors
-    return {kind.key: kind for kind in kinds}
+_KINDS = {kind.key: kind for kind in _BUILT_IN}
 
 
 def register_link_kind(kind: LinkKind) -> None:
@@ -123,14 +114,14 @@ def register_link_kind(kind: LinkKind) -> None:
     Raises:
         ValueError: the key is already registered.
     """
-    if kind.key in _load_kinds():
+    if kind.key in _KINDS:
         raise ValueError(f"kind of link '{kind.key}' is already registered")
-    _load_kinds()[kind.key] = kind
+    _KINDS[kind.key] = kind
 
 
 def list_link_kinds() -> tuple[LinkKind, ...]:
     """Returns all kinds, in the order of their documentation."""
-    return tuple(_load_kinds().values())
+    return tuple(_KINDS.values())
 
 
 def transports_by_component() -> dict[str, LinkTransport]:
@@ -164,15 +155,13 @@ def readable_queue_prefixes(region: str) -> tuple[str, ...]:
 
 def find_link_kind(key: str) -> LinkKind:
     """Returns the kind of a key; for one that no longer exists, the default kind."""
-    return (
-        _REPLICATION if key == _REPLICATION.key else _load_kinds().get(key, _load_kinds()[DEFAULT])
-    )
+    return _REPLICATION if key == _REPLICATION.key else _KINDS.get(key, _KINDS[DEFAULT])
 
 
 def kind_of_link(link: LinkBase) -> LinkKind:
     if isinstance(link, WitnessLink):
         return _WITNESS
-    return _REPLICATION if isinstance(link, ReplicationLink) else _load_kinds()[link.kind]
+    return _REPLICATION if isinstance(link, ReplicationLink) else _KINDS[link.kind]
 
 
 Link = Annotated[

@@ -1,4 +1,4 @@
-"""Settings of the links that replicate queues. `dr.replicate` makes them; nobody declares one."""
+"""Settings of the links that replicate queues. `dr.standby` makes them; nobody declares one."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class ReplicationLink(LinkBase):
     ) -> ReplicationLink:
         """Makes a link without validation, which refuses the reserved name of its vhost."""
         link = cls.model_construct(from_=source, to=target, vhost=VHOST, backed_up=backed_up)
-        return link.with_origin(("dr", "replicate"))
+        return link.with_origin(("dr", "standby"))
 
     @property
     def name(self) -> str:

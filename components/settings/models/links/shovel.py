@@ -110,11 +110,7 @@ class ShovelLink(ShovelOptions, DeclaredLink):
 
     @property
     def outbound_queue(self) -> str:
-        """The queue that is bound to a copied exchange. All regions that can become primary share one.
-
-        It can't collide with that of a standby copy, since no exchange whose name begins with `shovel:`
-        has one.
-        """
+        """The queue that is bound to a copied exchange. All regions that can become primary share one."""
         return f"warren.tee.{PRIMARY if self.primary_end == 'to' else self.to}.shovel:{self.name_}"
 
     def find_obstacles_to_following(self, end: str) -> Iterator[tuple[str, str]]:

@@ -1,8 +1,8 @@
-"""Which exchanges rights, links and replays can use: declared ones, and RabbitMQ's own such as `amq.topic`.
+"""Which exchanges rights and links can use: declared ones, and RabbitMQ's own such as `amq.topic`.
 
 Every vhost has RabbitMQ's own exchanges, so nobody declares them. One counts as declared in a vhost if a
-binding there has it as its source: then producers may publish to it, and `dr.shape` copies it. A pattern of a
-link or of `dr.copies` covers it only if the pattern has its full name, such as `^amq[.]topic$`: `.*` covers
+binding there has it as its source: then producers may publish to it. A pattern of a
+link covers it only if the pattern has its full name, such as `^amq[.]topic$`: `.*` covers
 declared exchanges alone.
 
 The default exchange is none of them: it has no bindings, so nothing can be copied from it.
@@ -47,7 +47,7 @@ def exchanges_in_use(vhost: Vhost) -> dict[str, Exchange]:
 
 
 def match_exchanges(vhost: Vhost, pattern: str) -> list[str]:
-    """Returns the exchanges that a pattern of a link or of `dr.copies` covers, in order."""
+    """Returns the exchanges that a pattern of a link covers, in order."""
     without_escapes = re.sub(r"[\\\[\]]", "", pattern)
     named = (name for name in BUILT_IN_EXCHANGES if name in without_escapes)
     return sorted(name for name in (*vhost.exchanges, *named) if matches_pattern(pattern, name))

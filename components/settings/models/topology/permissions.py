@@ -27,7 +27,7 @@ LINK_OBJECT_EXAMPLES = (
     "warren.leftovers.orders",
     "federation: orders -> stack-west",
 )
-"""Examples of the names of links' own queues and exchanges, and of a quarantine of `warren leftovers`."""
+"""Examples of the names of links' own queues and exchanges, and of those that standby copies left."""
 
 
 class Permission(Model):
@@ -64,7 +64,7 @@ def find_matching_link_object(pattern: str) -> str | None:
     """Returns the name of a link's own queue or exchange that the pattern matches, or None.
 
     A user with read access would take messages from another region; one with write access could add messages
-    to a copy.
+    to a link.
     """
     return next((name for name in LINK_OBJECT_EXAMPLES if matches_pattern(pattern, name)), None)
 

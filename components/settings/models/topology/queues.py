@@ -28,7 +28,7 @@ class Queue(Model):
     converted: bool = Field(
         default=False,
         description="Applications may declare and use this quorum queue as a classic one. "
-        "Needs `dr.replicate: queues`, and can't be "
+        "Needs a standby, and can't be "
         "turned on once the queue exists. See docs/converted-queues.md.",
     )
     durable: bool = Field(

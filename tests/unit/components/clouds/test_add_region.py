@@ -35,7 +35,11 @@ TOLD = {
 def registered(preview, *, added, linked=False):
     stack = stack_files.values("aws-two-regions")
     del stack["backup"]  # every region would learn of the new one's bucket
-    stack["dr"] = {**stack["dr"], "replicate": "exchanges"}  # links may then lead to the primary
+    stack["dr"] = {
+        **stack["dr"],
+        "shape": "none",
+        "replicate": None,
+    }  # links may then lead to the primary
     if added:
         stack["regions"] = {**stack["regions"], "apse1": BLOCK}
     if linked:

@@ -33,7 +33,8 @@ def record_dev_stack(fence=True, primary="east"):
     """The stack `dev`; its regions have roles where there is a fence."""
     given = stack_values()
     standby = {"east": "west", "west": "east"}[primary]
-    given["dr"] |= {"fence": fence, "primary": primary, "standby": [standby]}
+    given["dr"] |= {"primary": primary, "standby": [standby]}
+    given["dr"] |= {} if fence else {"shape": "none", "replicate": None}
     stack = parse(given, "dev")
     return record(lambda: build(stack))
 

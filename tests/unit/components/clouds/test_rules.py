@@ -179,8 +179,8 @@ def _fenced(sources=15, **network):
 def test_health_check_without_an_endpoint_is_refused() -> None:
     naming = {**NAMING["aws"], "health_check": {"kind": "https"}}
     text = errors(values({"here": region("aws")}, naming=naming))
-    assert "naming.health_check.kind: https works only with dr.fence" in text
-    assert "write tcp, or dr.fence: true" in text
+    assert "naming.health_check.kind: https asks a region for its role" in text
+    assert "or write tcp" in text
     elsewhere = {**_fenced(1), "naming": NAMING["aws"]}
     elsewhere["regions"]["there"]["advertise"] = {"host": "192.0.2.1", "primary_port": 30682}
     text = errors(elsewhere)

@@ -12,7 +12,6 @@ from tests.support.api_server import ApiServer
 from tests.support.changes import copy_with_value
 from tests.support.paths import DEV_FILE
 from tests.support.projects import ignore_progress
-from warren.components.settings.rules.protection import UNDECLARED
 from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.project.project import read_project
 
@@ -49,7 +48,7 @@ class Stack:
     def list_warnings(self, changes: dict) -> str:
         said: list[str] = []
         self.engine(changes).preview(said.append)
-        return "\n".join(line for line in said if UNDECLARED not in line)
+        return "\n".join(said)
 
 
 @pytest.fixture(scope="module")
@@ -60,7 +59,7 @@ def deployed_stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         shutil.copy(DEV_FILE.with_name(name), directory)
     config = yaml.safe_load(DEV_FILE.read_text("utf-8"))["config"]
     del config["warren:lab"]
-    config["warren:dr"]["replicate"] = "exchanges"  # so that a change may end the fencing
+    del config["warren:dr"]["replicate"]  # so that a change may end the replication
     config["warren:broker"]["cookie_generation"] = 2
     config["warren:tls"] = {"link_generations": {"west": 2}}
     config["warren:topology"]["vhosts"]["audit"] = {}

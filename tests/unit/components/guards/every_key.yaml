@@ -133,7 +133,7 @@ stacks:
           exchanges: { orders: { type: topic }, events: { type: topic }, spare: { type: topic } }
           queues: { spare: &kept { delivery_limit: -1 }, work: *kept, jobs: *kept, log: { type: stream } }
         shop: *objects
-    dr: &fenced { primary: east, standby: [west], lost: [], epoch: 2, shape: active-passive, fence: true, without_quorum: closed, copies: [{ vhost: shop, exchanges: ^orders$ }] }
+    dr: &fenced { primary: east, standby: [west], lost: [], epoch: 2, shape: active-passive, fence: true, without_quorum: closed }
 
   replicated:
     regions: *two
@@ -164,7 +164,6 @@ stacks:
     topology: *shop
     links:
       - { kind: federation, from: east, to: west, vhost: shop, exchanges: ^orders$ }
-      - { kind: copy, from: east, to: west, vhost: shop, exchanges: ^events$ }
       - { kind: queue-federation, from: east, to: west, vhost: shop, queues: ^jobs$ }
       - { kind: shovel, from: east, to: west, vhost: shop, name: a, mode: move, shared: true, source: { queue: work }, destination: { queue: work } }
       - { kind: shovel, from: east, to: west, vhost: shop, name: b, mode: copy, source: { exchange: amq.topic }, destination: { exchange: amq.topic } }
@@ -271,7 +270,6 @@ values:
   accept_loss: [[ca]]
   secrets: [[auth_ldap.dn_lookup_bind.password]]
   lost: [[west]]
-  copies: [[{ vhost: shop, exchanges: ^orders$ }, { vhost: audit, exchanges: ^orders$ }]]
   alternate_exchange: [events]
   dead_letter_exchange: [spare]
   alerts: [{ BrokerDown: REMOVED }]
@@ -302,9 +300,9 @@ changes:
   Binding.arguments: { exchange: amq.headers, arguments: { land: eu } }
   Configuration.additional: { additional: { auth_ldap.timeout: 500 } }
   Dr.primary: { primary: west, standby: [east] }
-  Dr.standby: { standby: [], shape: none, fence: REMOVED, without_quorum: REMOVED, copies: [], STACK: { tls: REMOVED } }
+  Dr.standby: { standby: [], shape: none, fence: REMOVED, without_quorum: REMOVED, STACK: { tls: REMOVED } }
   AutomaticFailover.witness: { witness: REMOVED, STACK: { dr: { standby: [west, north] } } }
-  Dr.replicate: { replicate: exchanges, exclude: REMOVED, ordered: REMOVED, synchronous: REMOVED }
+  Dr.replicate: { replicate: null }
   Broker.version: { version: "4.2", image: "rabbitmq:4.2-management" }
   OwnCertificate.issuer: { issuer: REMOVED, secret_name: own }
   Queue.durable: { durable: false, STACK: { broker: { version: "4.2", image: "rabbitmq:4.2-management" } } }
@@ -337,8 +335,6 @@ changes:
   BackupStorage.volume: { volume: REMOVED, gcs: { bucket: other } }
   FederationLink.from: &reversed { from: west, to: east }
   FederationLink.to: *reversed
-  CopyLink.from: *reversed
-  CopyLink.to: *reversed
   QueueFederationLink.from: *reversed
   QueueFederationLink.to: *reversed
   ShovelLink.from: *reversed

@@ -39,7 +39,7 @@ LOSSES = {
     ),
     "link": ({"tls": MISSING}, ["secret/links-east.west"], "older than the last rotation"),
     "untested": (
-        {"broker.version": "4.4", "broker.image": "rabbitmq:4.4", "dr.replicate": "both"},
+        {"broker.version": "4.4", "broker.image": "rabbitmq:4.4"},
         ["untested/4.4"],
         "west: warren's plugin was tested with RabbitMQ 4.3, and never with 4.4",
     ),

@@ -1,12 +1,11 @@
 """Links of a vhost `shop`, and the estate that they run in."""
 
-from warren.components.legacy.copies.link_kind import CopyLink
 from warren.components.link_definitions import LinkContext, Upstream
 from warren.components.settings.models.links import FederationLink, QueueFederationLink, ShovelLink
 from warren.components.settings.models.topology.topology import Topology
 
 REGIONS = ("east", "west", "north")
-KINDS = {"copy": CopyLink, "queues": QueueFederationLink, "shovel": ShovelLink}
+KINDS = {"queues": QueueFederationLink, "shovel": ShovelLink}
 
 
 def estate(shop=None, **more):
@@ -25,5 +24,5 @@ def estate(shop=None, **more):
 def link(from_="east", to="west", kind="", **values):
     """A link; of exchanges called `orders` by federation, where nothing else is said."""
     given = {"from": from_, "to": to, "vhost": "shop"}
-    given |= {"exchanges": "^orders$"} if kind in ("", "copy") else {}
+    given |= {"exchanges": "^orders$"} if not kind else {}
     return KINDS.get(kind, FederationLink).model_validate(given | values)

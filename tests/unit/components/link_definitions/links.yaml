@@ -41,38 +41,6 @@ federation with a bound of its own:
       { max-length-bytes: 500000000, overflow: reject-publish, delivery-limit: -1, message-ttl: 604800000 }
   west: *federating # a link that says another age than its queue was made with would be refused
 
-copy:
-  east: &outbound
-    connections of link:east.west:1: 4
-    rights of link:east.west:1: [^$, ^$, '^(warren\.tee\.west\.(orders))$']
-    queue warren.tee.west.orders:
-      { x-queue-type: quorum, x-delivery-limit: -1, x-single-active-consumer: true,
-        x-dead-letter-exchange: "", x-dead-letter-routing-key: warren.holes.west.orders }
-    queue warren.holes.west.orders: { x-queue-type: quorum, x-max-length: 1, x-overflow: drop-head }
-    orders to warren.tee.west.orders: "#"
-    warren.tee.west of queues ^warren\.tee\.west\.(orders)$:
-      { max-length-bytes: 1000, overflow: drop-head, message-ttl: 86400000 }
-    warren.holes.west of queues ^warren\.holes\.west\.(orders)$: { message-ttl: 86400000 }
-  west: &stream
-    exchange warren.copy.east.orders: fanout
-    queue warren.copy.east.orders: { x-queue-type: stream }
-    warren.copy.east.orders to warren.copy.east.orders: ""
-    shovel warren.copy.east.orders:
-      { src-queue: warren.tee.west.orders, dest-exchange: warren.copy.east.orders }
-    warren.copy.east of queues ^warren\.copy\.east\.(orders)$:
-      { max-age: 86400s, max-length-bytes: 40000000, stream-max-segment-size-bytes: 4000000 }
-
-copy with bounds of its own:
-  east:
-    <<: *outbound
-    warren.tee.west of queues ^warren\.tee\.west\.(orders)$:
-      { max-length-bytes: 5000000, overflow: drop-head }
-    warren.holes.west of queues ^warren\.holes\.west\.(orders)$: { message-ttl: 3600000 }
-  west:
-    <<: *stream
-    warren.copy.east of queues ^warren\.copy\.east\.(orders)$:
-      { max-age: 3600s, max-length-bytes: 20000000000, stream-max-segment-size-bytes: 500000000 }
-
 queue federation:
   east:
     connections of link:east.west:1: 4

@@ -59,9 +59,12 @@ def named(built, region, section, key="value"):
 
 
 def test_only_the_primary_fetches_and_its_user_is_fenced(recording):
-    east, west = (named(recording, region, "parameters") for region in ("east", "west"))
-    assert {"fetch", "send", "u"} <= set(east)
-    assert {"fetch", "send", "u"} & set(west) == {"send"}
+    for region in ("east", "west"):
+        components = named(recording, region, "parameters", "component")
+        assert all(
+            components[name].startswith("warren-primary-") for name in ("fetch", "send", "u")
+        )
+    east = named(recording, "east", "parameters")
     assert east["fetch"]["dest-uri"] == "amqp://link-shovels@/shop"
     assert "link-shovels" in named(recording, "east", "global_parameters")["warren_fence"]["users"]
 

@@ -36,10 +36,6 @@ STREAM = {
 LINKS = {
     "federation": link(),
     "federation with a bound of its own": link(max_backlog="500M", message_ttl="7d"),
-    "copy": link(kind="copy"),
-    "copy with bounds of its own": link(
-        kind="copy", max_backlog="5M", message_ttl=None, max_age="1h", max_bytes="20G"
-    ),
     "queue federation": link(kind="queues", queues="^work$"),
     "shovel that moves": link(kind="shovel", name="s", prefetch=7, delete_after=3, **MOVED),
     "shovel that copies": link(
@@ -180,7 +176,7 @@ def test_watch_round_trips_through_outputs_of_any_version() -> None:
         written = json.loads(json.dumps(whole.to_data()))
         assert LinkMonitoring.from_data(written) == whole
         # An earlier version wrote no more than this.
-        for key in ("feeds", "beats", "copies"):
+        for key in ("feeds", "beats"):
             del written[key]
         for state in written["states"]:
             del state["also_good"]

@@ -3,7 +3,7 @@
 import pulumi
 
 from tests.support.cloud_regions import region, values
-from tests.support.monitored_estate import TOPOLOGY
+from tests.support.monitored_estate import SHOVEL, TOPOLOGY
 from tests.support.recorder import record
 from warren.components.estate import Estate, EstateArgs, build_context
 from warren.components.settings import parse
@@ -25,8 +25,8 @@ def stack(broker=None, **monitoring):
     three = {"replicas": 3, **(broker or {})}
     regions = {name: region("existing", context=name, broker=three) for name in ("east", "west")}
     more = {"monitoring": monitoring} if monitoring else {}
-    dr = {"primary": "east", "standby": ["west"], "shape": "active-passive"}
-    return parse(values(regions, topology=TOPOLOGY, dr=dr, **more))
+    dr = {"primary": "east", "standby": ["west"], "exclude": [{"vhost": "news"}]}
+    return parse(values(regions, topology=TOPOLOGY, dr=dr, links=[SHOVEL], **more))
 
 
 def registered(settings, secrets=None):

@@ -122,8 +122,8 @@ def test_region_has_rules_only_for_its_features() -> None:
     of_backlogs = {f"LinkBacklog{end}" for end in ("Abandoned", "Filling", "Full", "Unlimited")}
     assert {name for name in lone if name.startswith("Link")} == of_backlogs
     assert "WardenDown" in lone
-    assert not {"RegionUnreachable", "CopyIncomplete"} & lone
-    assert "CopyIncomplete" in names(scope("east"))
+    assert not {"RegionUnreachable", "ReplicaFailing"} & lone
+    assert "ReplicaFailing" in names(scope("east"))
     # One broker has no quorum to watch.
     assert not {"QueueMemberMissing", "QueueWithoutMajority"} & one
     assert {"BrokerDown", "BrokersWithoutMajority"} <= one
@@ -151,10 +151,10 @@ def test_link_down_rule_uses_the_metric_of_a_new_link_kind() -> None:
 
 
 def test_thresholds_reach_the_rules() -> None:
-    lasting = {"link_lag": "7s", "queue_age": "8s", "mark_age": "11s", "clock_difference": "12s"}
+    lasting = {"link_lag": "7s", "queue_age": "8s", "clock_difference": "12s"}
     asked = replace(scope("west"), thresholds=Thresholds(queue_ready=9, **lasting))
     found = {rule.name: rule.expr for group in build_rules(asked) for rule in group.rules}
-    figures = {"LinkLagging": 7, "QueueOld": 8, "QueueDeep": 9, "MarkStale": 11, "ClocksDiffer": 12}
+    figures = {"LinkLagging": 7, "QueueOld": 8, "QueueDeep": 9, "ClocksDiffer": 12}
     for name, figure in figures.items():
         assert re.search(rf"> {figure}\b", found[name]), name
 

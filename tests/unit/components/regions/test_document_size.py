@@ -115,24 +115,19 @@ def test_unknown_addresses_do_not_inflate_the_size() -> None:
 
 
 def test_oversized_agent_configuration_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Each queue has a way out of each region's copy, which the region's definitions do not hold."""
     values = dev()
-    values["regions"] |= {name: values["regions"]["west"] | {"context": name} for name in "nsxy"}
-    values["links"] = []
-    values["dr"] = {"primary": "east", "standby": ["west", *"nsxy"], "shape": "active-passive"}
-    shop = values["topology"]["vhosts"]["shop"]
-    names = [f"work-{number}" for number in range(700)]
-    shop["queues"] = {name: {"type": "quorum"} for name in names}
-    shop["bindings"] = [{"exchange": "orders", "queue": name} for name in names]
     settings = parse(values, "dev")
-    assert (
-        sum(measure_size_by_setting("west", CONTEXT, settings).values()) < packing.MAX_OBJECT_BYTES
-    )
     monkeypatch.setattr(
-        "warren.components.regions.document_size.MAX_AGENT_CONFIGURATION_BYTES",
-        packing.MAX_OBJECT_BYTES,
+        "warren.components.regions.document_size.MAX_AGENT_CONFIGURATION_BYTES", 5000
     )
-    with pytest.raises(SettingsError, match=r"warren:links: the agent configuration of region '"):
+    refuse_large(CONTEXT, settings)
+    values["topology"]["vhosts"]["shop"]["queues"] |= {
+        f"work-{number}": {} for number in range(200)
+    }
+    settings = parse(values, "dev")
+    with pytest.raises(
+        SettingsError, match=r"warren:topology: the agent configuration of region '"
+    ):
         refuse_large(CONTEXT, settings)
 
 

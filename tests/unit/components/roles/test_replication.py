@@ -1,4 +1,4 @@
-"""What a stack with `dr.replicate: queues` registers."""
+"""What a stack with a standby registers."""
 
 import functools
 import json

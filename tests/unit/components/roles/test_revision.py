@@ -13,13 +13,12 @@ from warren.components.shared.context import Context
 LINK = {"kind": "federation", "from": "primary", "to": "asia", "exchanges": "^orders$"}
 
 
-def make_stack(replicate="queues") -> dict[str, Any]:
+def make_stack() -> dict[str, Any]:
     values = stack_with_shape()
-    values["dr"]["replicate"] = replicate
     values["regions"]["asia"] = {**values["regions"]["west"], "context": "lab-asia"}
     values["lab"]["regions"] = list(values["regions"])
     values["topology"]["users"] = {"app": {"role": "producer"}}
-    values["links"] = [{**LINK, "vhost": "shop"}] * (replicate == "queues")
+    values["links"] = [{**LINK, "vhost": "shop"}]
     return copy.deepcopy(values)
 
 
@@ -34,9 +33,8 @@ def find_shop(values: dict[str, Any]) -> dict[str, Any]:
     return values["topology"]["vhosts"]["shop"]
 
 
-@pytest.mark.parametrize("replicate", ["queues", "exchanges"])
-def test_the_digests_depend_neither_on_the_region_nor_on_the_roles(replicate):
-    values = make_stack(replicate)
+def test_the_digests_depend_neither_on_the_region_nor_on_the_roles():
+    values = make_stack()
     before = build(values, "east")
     values["dr"] |= {"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]}
     after = build(values, "west")

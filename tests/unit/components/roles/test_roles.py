@@ -2,6 +2,7 @@
 
 import functools
 import json
+import re
 
 import pytest
 
@@ -22,13 +23,13 @@ REGIONS = {"east": "west", "west": "east"}
 
 def stack(**dr):
     values = stack_with_shape()
-    values["dr"] |= {"fence": True, **dr}
+    values["dr"] |= dr
     return values
 
 
 @functools.cache
 def record_stack(fence):
-    values = stack(fence=fence)
+    values = stack(shape="active-passive" if fence else "none")
     reader = {"role": "consumer", "fenced": False}
     values["topology"]["users"] = {"producer": {"role": "producer"}, "reader": reader}
     values["topology"]["limits"] = {"users": {"max_connections": 1000}, "links": {}}
@@ -61,33 +62,20 @@ def test_role_queue_keeps_the_newest_message_and_is_shovelled_to_the_peer() -> N
 
 
 def test_no_default_limit_makes_a_new_connection_ask_all_brokers():
-    east = record(lambda: build(parse(stack(replicate="queues"), "dev"))).definitions("east")
+    east = record(lambda: build(parse(stack(), "dev"))).definitions("east")
     limits = [user["limits"] for user in east["users"]]
     limits += [item["value"] for item in east["parameters"] if item["component"] == "vhost-limits"]
     keys = ("max-connections", "max-channels")
     assert {item.get(key, -1) for item in limits for key in keys} == {-1, 0}
 
 
-def test_fencing_adds_the_role_queue_to_the_links_rights_and_limits() -> None:
-    def user(fence):
-        east = record_stack(fence).definitions("east")
-        rights = {
-            item["vhost"]: item
-            for item in east["permissions"]
-            if item["user"] == "link:east.west:1"
-        }
-        (known,) = (item for item in east["users"] if item["name"] == "link:east.west:1")
-        return rights, known["limits"]["max-connections"]
-
-    (rights, most), (before, without) = user(True), user(False)
-    own = rights.pop("warren.replication")
-    assert rights == before
-    assert (own["configure"], own["write"], own["read"]) == (
-        "^$",
-        "^$",
-        r"^(warren\.role\.to\.west)$",
-    )
-    assert most == without + 4
+def test_links_user_reads_the_role_queue_in_warrens_vhost_and_nothing_else() -> None:
+    east = record_stack(True).definitions("east")
+    (own,) = (item for item in east["permissions"] if item["user"] == "link:east.west:1")
+    assert (own["vhost"], own["configure"]) == ("warren.replication", "^$")
+    assert not re.fullmatch(own["write"], "warren.role.to.west")
+    assert re.fullmatch(own["read"], "warren.role.to.west")
+    assert not re.fullmatch(own["read"], "warren.role.from.west")
 
 
 def test_unfenced_stack_has_no_role_queues_or_parameters() -> None:
@@ -145,7 +133,7 @@ def test_fence_parameter_has_the_epoch_primary_and_fenced_users() -> None:
     value = {"primary": "east", "epoch": 1, "users": {"producer": limits}}
     for region in REGIONS:
         found = record_stack(True).definitions(region)
-        assert found["global_parameters"] == [{"name": FENCE_PARAMETER, "value": value}]
+        assert {"name": FENCE_PARAMETER, "value": value} in found["global_parameters"]
         users = {item["name"]: item["limits"] for item in found["users"]}
         assert users["producer"] == users["reader"] == limits
 

@@ -240,7 +240,7 @@ def patterned(draw: st.DrawFn) -> dict[str, Any]:
         vhost["exchanges"].setdefault(name, {})
         vhost["queues"].setdefault(f"{name}.work", {})
     if draw(st.booleans()):
-        del values["dr"]["shape"]
+        values["dr"] = {"primary": values["dr"]["primary"]}
     for kind in draw(st.sets(st.sampled_from(sorted(_PLACED)), min_size=1, max_size=2)):
         pattern = draw(PATTERNS)
         here = values
@@ -256,9 +256,7 @@ _SHOP = ("topology", "vhosts", "shop")
 _BOUND = {"definition": {"max-length": 9}}
 _PLACED: dict[str, tuple[tuple[str, ...], Callable[[str], dict[str, Any] | list[Any]]]] = {
     "federation": (("links",), lambda text: {"kind": "federation", **_ENDS, "exchanges": text}),
-    "copy": (("links",), lambda text: {"kind": "copy", **_ENDS, "exchanges": text}),
     "queues": (("links",), lambda text: {"kind": "queue-federation", **_ENDS, "queues": text}),
-    "copies": (("dr", "copies"), lambda text: {"vhost": "shop", "exchanges": text}),
     "policies": ((*_SHOP, "policies"), lambda text: [{"pattern": text, **_BOUND}]),
     "bounds": ((*_SHOP, "operator_policies"), lambda text: [{"pattern": text, **_BOUND}]),
     "users": (

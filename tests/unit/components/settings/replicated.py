@@ -10,7 +10,7 @@ from warren.components.settings import parse
 
 def build_replicating_stack(**dr):
     values = stack_with_shape()
-    values["dr"] |= {"replicate": "queues", **dr}
+    values["dr"] |= dr
     return values
 
 

@@ -73,15 +73,9 @@ def test_stack_with_hundreds_of_queues_is_accepted() -> None:
     assert parse(many("queues", unlike(300)), "dev")
 
 
-def test_a_shape_of_more_exchanges_than_a_pattern_names_is_refused_by_its_key() -> None:
-    assert parse(many("exchanges", [f"many.{number}" for number in range(100)]), "dev")
-    (line,) = collect_errors(many("exchanges", unlike(200)))
-    assert line.startswith("warren:dr.shape: the pattern for 201 exchanges of vhost 'shop' exceeds")
-
-
 def test_links_that_read_more_names_than_a_permission_takes_are_refused() -> None:
     values = many("exchanges", unlike(100))
-    del values["dr"]["shape"]
+    values["dr"]["shape"] = "none"
     ends = {"kind": "federation", "from": "east", "to": "west", "vhost": "shop"}
     values["links"] = [{**ends, "exchanges": "of-many$"}]
     (line,) = collect_errors(values)
@@ -94,7 +88,7 @@ def test_links_that_read_more_names_than_a_permission_takes_are_refused() -> Non
 
 def test_a_pattern_that_rabbitmq_would_not_take_is_refused() -> None:
     values = stack_with_shape()
-    del values["dr"]["shape"]
+    values["dr"]["shape"] = "none"
     ends = {"kind": "federation", "from": "east", "to": "west", "vhost": "shop"}
     values["links"] = [{**ends, "exchanges": f"^(orders|{'x' * MAX_PATTERN_BYTES})$"}]
     lines = collect_errors(values)

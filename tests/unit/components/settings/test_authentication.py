@@ -207,15 +207,6 @@ def test_a_missing_secret_is_named() -> None:
         built({})
 
 
-def test_external_backends_are_refused_with_fencing() -> None:
-    values = stack_with_shape()
-    values["broker"]["authentication"] = LDAP
-    start = "warren:regions.east.broker.authentication.backends: does not work with fencing"
-    assert any(line.startswith(start) for line in collect_errors(values))
-    values["dr"]["fence"] = False
-    parse(values)
-
-
 @pytest.mark.parametrize(
     ("settings", "is_guarded"),
     [
@@ -237,5 +228,4 @@ def test_brokers_with_outside_logins_guard_warrens_vhost(
 def test_no_series_without_the_guard_has_warrens_vhost() -> None:
     values = stack_with_shape()
     values["broker"] |= {"image": "rabbitmq:4.2", "version": "4.2"}
-    for dr in ({"replicate": "queues", "fence": False}, {"fence": True}):
-        assert "4.3 or later" in str(collect_errors(values | {"dr": values["dr"] | dr}))
+    assert "4.3 or later" in str(collect_errors(values))

@@ -26,9 +26,8 @@ def make_values(automatic, **dr):
         ({}, {}, "warren:dr.automatic: needs three voters, and has east and west"),
         ({"witness": "west"}, {}, "witness: 'west' can become primary, and so votes already"),
         ({"witness": "nroth"}, {}, "warren:dr.automatic.witness: .*north"),
-        ({"witness": "north"}, {"replicate": "exchanges"}, "write dr.replicate: queues"),
-        ({"witness": "north"}, {"shape": "active-active"}, "write dr.shape: active-passive"),
-        ({"witness": "north"}, {"fence": False}, "needs fencing"),
+        ({"witness": "north"}, {"shape": "active-active"}, "without dr.shape"),
+        ({"witness": "north"}, {"fence": False}, "always fenced"),
         ({"witness": "north", "lease": "2s"}, {}, "automatic.lease: 2s is out of range"),
     ],
 )

@@ -22,7 +22,7 @@ from warren.project.project import read_project
 
 ZONES = {**NAMING, "coredns": {"cloud": "coredns"}}
 TCP = {**NAMING["aws"], "health_check": {"kind": "tcp"}}
-UNFENCED = {"fence": False, "replicate": "exchanges"}
+UNFENCED = {"shape": "none", "replicate": None}
 
 
 def build_config(naming, lease=None, **dr):

@@ -18,9 +18,9 @@ from warren.setup.importing.releases import merge_values
 CONVERTED = {"x-queue-type": "quorum", "x-warren-converted": True}
 
 
-def make_values(replicate="queues", configure="^jobs", **vhost):
+def make_values(shape="active-passive", configure="^jobs", **vhost):
     user = {"role": "application", "permissions": {"jobs": {"configure": configure}}}
-    values = copy.deepcopy(build_replicating_stack(replicate=replicate))
+    values = copy.deepcopy(build_replicating_stack(shape=shape))
     values["topology"]["vhosts"]["jobs"] = vhost
     values["topology"]["users"] = {"app": user}
     return values
@@ -33,15 +33,19 @@ def test_a_converted_queue_has_the_plugins_arguments():
 
 
 @pytest.mark.parametrize(
-    ("replicate", "vhost", "remedy"),
+    ("shape", "vhost", "remedy"),
     [
-        ("exchanges", {"convert_classic_queues": True}, "write dr.replicate: queues"),
-        ("exchanges", {"queues": {"jobs": {"converted": True}}}, "write dr.replicate: queues"),
-        ("queues", {"queues": {"jobs": {"converted": True, "type": "classic"}}}, "type: quorum"),
+        ("none", {"convert_classic_queues": True}, "needs a standby"),
+        ("none", {"queues": {"jobs": {"converted": True}}}, "needs a standby"),
+        (
+            "active-passive",
+            {"queues": {"jobs": {"converted": True, "type": "classic"}}},
+            "type: quorum",
+        ),
     ],
 )
-def test_a_conversion_without_effect_is_refused(replicate, vhost, remedy):
-    assert remedy in str(collect_errors(make_values(replicate, **vhost)))
+def test_a_conversion_without_effect_is_refused(shape, vhost, remedy):
+    assert remedy in str(collect_errors(make_values(shape, **vhost)))
 
 
 @pytest.mark.parametrize(

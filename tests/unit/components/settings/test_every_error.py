@@ -152,7 +152,7 @@ def test_rules_report_every_violation() -> None:
     }
     del values["lab"]
     values["links"] = []
-    values["dr"] = {"primary": "one", "standby": ["two"]}
+    values["dr"] = {"primary": "one", "standby": ["two"], "shape": "none"}
     values["naming"] = {"cloud": "gcp", "project": "p-12345"}
     values["topology"]["users"] = {
         name: {"role": "producer"} for name in ("admin", "guest", "a_b", "a-b", "one", "two")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -15,12 +14,11 @@ from warren.components.settings.models.fence import (
     fenced_users,
     list_application_only_exchanges,
 )
-from warren.components.settings.rules.warnings import list_warnings
 
 
 def fenced(**dr: Any) -> dict[str, Any]:
     values = stack_with_shape()
-    values["dr"] |= {"fence": True, **dr}
+    values["dr"] |= dr
     return values
 
 
@@ -33,57 +31,10 @@ def fence(values: dict[str, Any]) -> Fence:
 
 def test_on_by_default_where_a_standby_is_to_take_over() -> None:
     settings = parse(stack_with_shape())
-    assert (settings.dr.fence, settings.dr.without_quorum) == (True, "closed")
+    assert settings.dr.without_quorum == "closed"
     assert all(user.fenced for user in settings.topology.users.values())
-    settings = parse(fenced(fence=False))
-    assert settings.dr.fence is False
+    settings = parse(fenced(shape="none"))
     assert build_fence(settings.dr, settings.links) is None
-
-
-@pytest.mark.parametrize(
-    ("dr", "plugins", "warnings"),
-    [
-        ({"replicate": "exchanges"}, ["rabbitmq_mqtt"], 1),
-        ({"replicate": "exchanges"}, ["rabbitmq_web_mqtt"], 1),
-        ({"replicate": "exchanges"}, [], 0),
-        ({"replicate": "exchanges", "fence": False}, ["rabbitmq_mqtt"], 0),
-        ({"replicate": "queues"}, ["rabbitmq_mqtt"], 0),
-    ],
-)
-def test_a_fence_that_refuses_mqtt_clients_is_warned_of(dr, plugins, warnings) -> None:
-    values = fenced(**dr)
-    values["broker"]["plugins"] = plugins
-    found = [text for text in list_warnings(parse(values)) if "reconnectOnConnackError" in text]
-    assert [text.partition(":")[0] for text in found] == ["dr.replicate"] * warnings
-
-
-def without_shape(values: dict[str, Any]) -> None:
-    del values["dr"]["shape"]
-
-
-def active_active(values: dict[str, Any]) -> None:
-    values["dr"]["shape"] = "active-active"
-
-
-def older(values: dict[str, Any]) -> None:
-    values["regions"]["west"]["broker"] = {"image": "rabbitmq:4.2-management", "version": "4.2"}
-
-
-def a_gate_of_its_own(values: dict[str, Any]) -> None:
-    values["broker"]["configuration"]["additional"] = {"max_connections": "1000"}
-
-
-def nothing_copied(values: dict[str, Any]) -> None:
-    values["topology"]["vhosts"]["shop"] = {}
-
-
-@pytest.mark.parametrize(
-    "change", [without_shape, active_active, older, a_gate_of_its_own, nothing_copied]
-)
-def test_fence_defaults_to_off_where_it_is_impossible(change: Callable[[Any], None]) -> None:
-    values = stack_with_shape()
-    change(values)
-    assert parse(values).dr.fence is False
 
 
 def test_unfenced_producer_does_not_turn_the_default_fence_off() -> None:
@@ -98,8 +49,8 @@ def test_fence_has_a_link_in_each_direction() -> None:
     found = fence(fenced())
     assert found.members == ("east", "west")
     assert {pair: link.name for pair, link in found.heartbeat_links.items()} == {
-        ("east", "west"): "east.west:shop:copy",
-        ("west", "east"): "west.east:shop:copy",
+        ("east", "west"): "east.west:*:replication",
+        ("west", "east"): "west.east:*:replication",
     }
     assert list(found.inbound_links("east")) == list(found.outbound_links("east")) == ["west"]
 
@@ -108,7 +59,7 @@ def test_region_outside_dr_is_no_fence_member() -> None:
     values = fenced()
     values["regions"]["north"] = {"cloud": "existing", "context": "north"}
     values["links"] = [
-        {"from": "north", "to": "east", "vhost": "shop", "exchanges": "^orders$"},
+        {"from": "north", "to": "primary", "vhost": "shop", "exchanges": "^orders$"},
     ]
     found = fence(values)
     assert found.members == ("east", "west")
@@ -117,48 +68,26 @@ def test_region_outside_dr_is_no_fence_member() -> None:
 
 def test_role_queues_do_not_count_against_the_vhost_limit() -> None:
     values = fenced()
-    values["topology"]["vhosts"]["shop"]["limits"] = {"max_queues": 3}
-    (told,) = collect_errors(values)
-    assert "max_queues: 3 is less than the 4 queues" in told
-    values["topology"]["vhosts"]["shop"]["limits"] = {"max_queues": 4}
+    values["topology"]["vhosts"]["shop"]["limits"] = {"max_queues": 1}
     parse(values)
 
 
-@pytest.mark.parametrize(
-    ("dr", "told"),
-    [
-        ({"shape": "none"}, "dr.fence: not possible with dr.shape: none"),
-        (
-            {"shape": "active-active", "standby": []},
-            "dr.fence: with active-active every region needs to be in dr.primary or dr.standby; add west",
-        ),
-    ],
-)
-def test_fence_is_refused_for_shapes_that_cannot_have_one(dr: dict[str, Any], told: str) -> None:
-    assert [line for line in collect_errors(fenced(**dr)) if line.startswith(f"warren:{told}")]
-    parse(fenced(**dr, fence=False))
+def test_active_active_needs_every_region_among_its_roles() -> None:
+    (told,) = collect_errors(fenced(shape="active-active", standby=[]))
+    assert told.startswith("warren:dr.standby: with active-active every region needs to be in")
 
 
-def test_active_active_regions_can_be_fenced() -> None:
+def test_active_active_regions_are_fenced() -> None:
     found = fence(fenced(shape="active-active"))
     assert found.members == ("east", "west")
     assert set(found.heartbeat_links) == {("east", "west"), ("west", "east")}
-
-
-def test_fence_requires_a_link_in_each_direction() -> None:
-    values = fenced()
-    vhost = values["topology"]["vhosts"]["shop"]
-    vhost["exchanges"]["orders"]["regions"] = ["east"]
-    vhost["bindings"][0]["regions"] = ["east"]
-    (told,) = collect_errors(values)
-    assert told.startswith("warren:dr.fence: no link leads from 'west' to 'east'")
 
 
 def test_fence_requires_rabbitmq_4_3() -> None:
     values = fenced()
     values["regions"]["west"]["broker"] = {"version": "4.2", "image": "lab.local/rabbitmq:4.2"}
     (told,) = collect_errors(values)
-    assert told.startswith("warren:dr.fence: region 'west' runs RabbitMQ 4.2")
+    assert told.startswith("warren:dr.standby: 'west' runs RabbitMQ 4.2")
 
 
 @pytest.mark.parametrize("key", ["max_connections", "connection_max"])
@@ -167,7 +96,7 @@ def test_connection_max_is_reserved_with_fencing(key: str) -> None:
     values["regions"]["west"]["broker"] = {"configuration": {"additional": {key: 10_000}}}
     (told,) = collect_errors(values)
     assert told.startswith(f"warren:regions.west.broker.configuration.additional.{key}: fencing")
-    values["dr"]["fence"] = False
+    values["dr"]["shape"] = "none"
     parse(values)
 
 

@@ -48,18 +48,6 @@ def test_prefixes_of_rabbitmq_and_links_are_reserved(name: str) -> None:
 
 
 def test_name_too_long_for_a_stream_directory_is_refused() -> None:
-    ends = {"kind": "copy", "from": "east", "to": "west", "vhost": "shop", "exchanges": "^x"}
-    # <vhost>_warren.copy.east.<name>_<19 digits>
-    fits = 255 - len("shop_warren.copy.east._") - 19
-    for length, over in ((fits, 0), (fits + 1, 1)):
-        values = dev_with_changes("topology/vhosts/shop", _shop("exchanges", {"x" * length: {}}))
-        values["links"] = [ends]
-        if over:
-            (line,) = collect_errors(values)
-            assert line.startswith("warren:links[0].exchanges: ")
-            assert "is 1 too long for those of its copy's queues" in line
-        else:
-            parse(values, "dev")
     stream = {"s" * 240: {"type": "stream"}}
     (line,) = collect_errors(dev_with_changes("topology/vhosts/shop", _shop("queues", stream)))
     assert line.startswith("warren:topology.vhosts.shop.queues.sss")
@@ -97,20 +85,10 @@ def test_colon_in_a_vhost_is_escaped_in_link_names() -> None:
     vhosts["shop:copy"] = vhosts["shop"]
     ends = {"from": "east", "to": "west", "exchanges": "^orders$"}
     values["links"] = [
-        {**ends, "vhost": "shop", "kind": "copy"},
         {**ends, "vhost": "shop:copy", "kind": "federation"},
     ]
     names = [link.name for link in parse(values, "dev").links]
-    assert names == ["east.west:shop:copy", "east.west:shop%3Acopy"]
-
-
-def test_exchange_named_like_a_shovel_queue_cannot_be_copied() -> None:
-    values = dev_with_changes("topology/vhosts/shop", _shop("exchanges", {"shovel:x": {}}))
-    values["links"] = [
-        {"kind": "copy", "from": "east", "to": "west", "vhost": "shop", "exchanges": "^shovel"}
-    ]
-    (line,) = collect_errors(values)
-    assert "outbound queue would have the name of a shovel's" in line
+    assert names == ["east.west:shop%3Acopy"]
 
 
 @pytest.mark.parametrize("user", ["a_b", "Shop", "a.b-c", "x" * 200])

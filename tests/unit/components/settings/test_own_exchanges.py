@@ -6,8 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.dev_values import collect_errors, dev, dev_with_changes, stack_with_shape
-from warren.components.legacy.copies.replay_routes import build_replay_routes
+from tests.support.dev_values import collect_errors, dev, dev_with_changes
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_application_exchanges
 from warren.components.settings.models.topology.exchanges import (
@@ -18,7 +17,6 @@ from warren.components.settings.models.topology.exchanges import (
 )
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.patterns import matches_pattern
-from warren.components.settings.rules.warnings import list_warnings
 from warren.components.topology.permissions import (
     define_permissions,
 )
@@ -86,32 +84,11 @@ def test_every_link_kind_accepts_a_builtin_exchange() -> None:
     shovel = {"kind": "shovel", "mode": "copy", "source": {"exchange": "amq.fanout"}}
     values["links"] = [
         {**ends, "exchanges": "^amq[.]topic$"},
-        {**ends, "kind": "copy", "exchanges": "^amq[.]topic$"},
         {**ends, **shovel, "name": "one", "destination": {"exchange": "amq.headers"}},
     ]
     links = parse(values, "dev").links
     vhost = parse(values, "dev").topology.vhosts["shop"]
-    assert [list(link.source_exchanges(vhost)) for link in links] == [["amq.topic"]] * 2 + [
-        ["amq.fanout"]
-    ]
-
-
-def test_shape_copies_a_bound_builtin_exchange() -> None:
-    values = stack_with_shape()
-    values["topology"]["vhosts"]["shop"]["bindings"] = [
-        {"exchange": "amq.direct", "queue": "orders.work", "routing_key": "orders"}
-    ]
-    settings = parse(values, "dev")
-    assert list_warnings(settings) == []
-    for link in settings.links:
-        assert list(link.source_exchanges(settings.topology.vhosts["shop"])) == ["amq.direct"]
-
-
-def test_replay_follows_a_builtin_exchanges_bindings() -> None:
-    (route,) = build_replay_routes("east", "amq.topic", ["work"], vhost(), ["amq.topic"])
-    ((twin,), (binding,)) = route["exchanges"], route["bindings"]
-    assert (twin["type"], twin["arguments"]) == ("topic", {})
-    assert (binding["destination"], binding["routing_key"]) == ("work", "a.*")
+    assert [list(link.source_exchanges(vhost)) for link in links] == [["amq.topic"], ["amq.fanout"]]
 
 
 def test_default_exchange_is_a_valid_dead_letter_exchange() -> None:

@@ -13,7 +13,6 @@ from tests.support.dev_values import (
     collect_errors,
     dev,
     dev_with_changes,
-    stack_with_shape,
 )
 from warren.components.settings import parse
 from warren.components.settings.models.links import LinkBase
@@ -108,13 +107,6 @@ def _policy(kind: str, **more: str) -> dict[str, Any]:
     return values
 
 
-def _copies() -> dict[str, Any]:
-    values = stack_with_shape()
-    values["topology"]["vhosts"]["shop"]["exchanges"][NAME] = {}
-    values["dr"]["copies"] = [{"vhost": "shop", "exchanges": SLOW}]
-    return values
-
-
 def _permission() -> dict[str, Any]:
     values = dev()
     values["topology"]["vhosts"]["shop"]["queues"][NAME] = {}
@@ -131,12 +123,10 @@ def _both() -> dict[str, Any]:
 
 SLOW_AT = [
     ("links[0].exchanges", _link("federation")),
-    ("links[0].exchanges", _link("copy")),
     ("links[0].queues", _link("queue-federation", "queues")),
     ("topology.vhosts.shop.policies.p.pattern", _policy("policies")),
     ("topology.vhosts.shop.policies.p.pattern", _policy("policies", apply_to="exchanges")),
     ("topology.vhosts.shop.operator_policies.p.pattern", _policy("operator_policies")),
-    ("dr.copies[0].exchanges", _copies()),
     ("topology.users.u.permissions.shop.read", _permission()),
 ]
 

@@ -8,7 +8,6 @@ import pytest
 from pydantic import ValidationError
 
 from tests.support.dev_values import collect_errors, stack_with_shape
-from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import (
     Broker,
     enabled_plugins,
@@ -65,18 +64,6 @@ def test_another_image_may_have_any_plugin() -> None:
 )
 def test_plugin_enables_its_protocol_ports(plugin: str, found: dict[str, int]) -> None:
     assert enabled_protocol_ports(broker(plugin)) == found
-
-
-def test_plugin_that_cannot_be_fenced_is_refused_with_fencing() -> None:
-    values = stack_with_shape()
-    values["broker"]["plugins"] = ["rabbitmq_mqtt", "rabbitmq_stream"]
-    assert parse(values).dr.fence is True
-    values["broker"]["plugins"] = ["rabbitmq_web_stomp"]
-    for region in ("east", "west"):
-        place = f"warren:regions.{region}.broker.plugins: rabbitmq_stomp does not work with fencing"
-        assert any(line.startswith(place) for line in collect_errors(values))
-    values["dr"]["fence"] = False
-    parse(values)
 
 
 def test_mqtt_max_connections_is_reserved_with_fencing() -> None:

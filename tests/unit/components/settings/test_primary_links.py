@@ -155,7 +155,7 @@ def test_a_region_named_primary_keeps_its_links():
 
 
 def test_a_stack_without_a_standby_takes_the_same_links():
-    values = make_values(OUTBOUND, COPY, standby=None, shape=None, replicate=None)
+    values = make_values(OUTBOUND, COPY, standby=None, shape="none", replicate=None)
     assert list_ends(values) == [("east", "asia", ""), ("asia", "east", "")]
 
 
@@ -169,14 +169,12 @@ def test_the_default_replication_does_not_hide_an_error_of_such_a_link():
     ("link", "dr", "said"),
     [
         ({**OUTBOUND, "to": "west"}, {}, "links[1].to: 'west' can be the primary itself"),
-        (OUTBOUND, {"replicate": "exchanges"}, "links[1].from: follows the primary only with"),
         (INBOUND, {"shape": "active-active"}, "links[1].to: with dr.shape: active-active several"),
         (
             {**MOVE, "name": "once", "delete_after": 5},
             {},
             "links[1].delete_after: each new primary",
         ),
-        ({**OUTBOUND, "kind": "copy"}, {}, "links[1].from: a link of kind copy joins two fixed"),
         ({**OUTBOUND, "to": "asai"}, {}, "links[1].to: "),
         (COPY, {}, "links[1]: links[0] already links asia to east"),
     ],

@@ -1,4 +1,4 @@
-"""`dr.replicate`, `dr.exclude` and `dr.ordered`: the links that they make, and what they refuse."""
+"""`dr.standby`, `dr.exclude` and `dr.ordered`: the links that they make, and what they refuse."""
 
 import pytest
 
@@ -7,7 +7,6 @@ from tests.unit.components.settings.replicated import (
     build_replicating_stack,
     read_plugin_configuration,
 )
-from warren.components.legacy.copies.settings import list_caveats
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.rules.protection import judge_protection
@@ -21,47 +20,11 @@ def kinds(values):
     return sorted((link.kind, link.from_, link.to) for link in parse(values, "dev").links)
 
 
-def test_a_stack_without_topology_is_replicated_and_fenced():
+def test_a_stack_without_topology_is_replicated():
     values = {**build_replicating_stack(), "topology": {}}
     assert kinds(values) == [("replication", "east", "west"), ("replication", "west", "east")]
     settings = parse(values, "dev")
-    assert settings.dr.fence is True
-    assert [*list_warnings(settings), *list_caveats(settings.dr, settings.links)] == []
-
-
-def without_the_key(**dr):
-    values = build_replicating_stack(**dr)
-    del values["dr"]["replicate"]
-    return values
-
-
-def test_default_replicate_keeps_copies_beside_the_replication():
-    assert [kind for kind, *_ in kinds(without_the_key())] == [
-        "copy",
-        "copy",
-        "replication",
-        "replication",
-    ]
-
-
-@pytest.mark.parametrize(
-    "values",
-    [
-        without_the_key(copies=[{"vhost": "shop"}]),
-        without_the_key(fence=False),
-        without_the_key(shape="active-active"),
-        without_the_key() | {"links": [FEDERATION]},
-        without_the_key() | {"links": [FEDERATION | {"kind": "copy"}]},
-    ],
-    ids=["chosen copies", "unfenced", "active-active", "federated", "declared copy"],
-)
-def test_default_adds_no_replication_with_chosen_copies_or_without_fencing(values):
-    assert "replication" not in [kind for kind, *_ in kinds(values)]
-
-
-def test_default_replicate_does_not_duplicate_errors():
-    [line] = collect_errors(without_the_key(epoch=0))
-    assert "dr.epoch" in line
+    assert list_warnings(settings) == []
 
 
 @pytest.mark.parametrize(
@@ -70,8 +33,6 @@ def test_default_replicate_does_not_duplicate_errors():
         ({}, ".*"),
         ({"queues": "^a"}, "^a"),
         ({"queues": None}, None),
-        ({"exchanges": "^orders$"}, None),
-        ({"exchanges": None, "queues": ".*"}, ".*"),
     ],
 )
 def test_backup_queues_pattern_reaches_the_replication_links(keys, pattern):
@@ -101,13 +62,8 @@ def test_an_upstream_that_would_feed_the_standby_too_is_refused():
 @pytest.mark.parametrize(
     ("dr", "said"),
     [
-        ({"shape": "none"}, "dr.replicate: has no effect with dr.shape: none"),
-        ({"fence": False}, "dr.replicate: needs fencing"),
-        ({"shape": "active-active"}, "dr.replicate: needs fencing"),
-        ({"copies": [{"vhost": "shop"}]}, "name what has to stay out in dr.exclude"),
-        ({"replicate": "exchanges", "exclude": [{}]}, "dr.exclude: has no effect without"),
-        ({"replicate": "exchanges", "ordered": [{}]}, "dr.ordered: has no effect without"),
-        ({"replicate": None, "fence": False, "ordered": [{}]}, "dr.replicate: needs fencing"),
+        ({"shape": "none", "exclude": [{}]}, "dr.exclude: needs a standby with a replica"),
+        ({"shape": "none", "ordered": [{}]}, "dr.ordered: needs a standby with a replica"),
         ({"ordered": [{"queues": "("}]}, "dr.ordered[0].queues"),
         ({"ordered": [{"queues": "^a"}], "exclude": [{}]}, "dr.ordered[0]: has no effect, since"),
     ],
@@ -125,17 +81,22 @@ def test_a_link_that_fills_a_standbys_queues_needs_its_vhost_excluded():
     )
 
 
+def test_link_into_a_standby_names_the_way_without_a_replica():
+    dr = {"primary": "east", "standby": ["west"]}
+    [line] = collect_errors({**build_replicating_stack(), "dr": dr, "links": [FEDERATION]})
+    assert line.endswith("For links alone, without a replica, write dr.shape: none")
+
+
 def test_replication_link_cannot_be_declared():
     link = {"kind": "replication", "from": "east", "to": "west"}
     assert "links[0].kind" in collect_errors({**stack_with_shape(), "links": [link]})[0]
 
 
-def test_wildcard_permissions_are_accepted_only_without_copies():
+def test_wildcard_permissions_are_accepted_beside_the_replication():
     users = {"app": {"role": "application", "permissions": {"shop": EVERYTHING}}}
-    alone, beside = build_replicating_stack(), build_replicating_stack(replicate="both")
-    alone["topology"]["users"] = beside["topology"]["users"] = users
-    assert parse(alone, "dev").topology.users.keys() == {"app"}
-    assert "a queue of a link" in collect_errors(beside)[0]
+    values = build_replicating_stack()
+    values["topology"]["users"] = users
+    assert parse(values, "dev").topology.users.keys() == {"app"}
 
 
 def test_every_quorum_queue_is_protected_and_the_others_are_named():

@@ -36,8 +36,7 @@ def test_a_lost_region_stays_a_peer_while_the_choice_changes():
 @pytest.mark.parametrize(
     ("dr", "text"),
     [
-        ({"replicate": "exchanges"}, "dr.synchronous: has no effect without dr.replicate"),
-        ({"replicate": None, "fence": False}, "dr.replicate: needs fencing"),
+        ({"shape": "none"}, "dr.synchronous: needs a standby with a replica"),
         ({"shape": "active-active", "fence": True}, "write dr.shape: active-passive"),
         ({"standby": []}, "standby"),
         ({"exclude": [{"vhost": "shop"}]}, "dr.synchronous.queues[0]: has no effect, since"),

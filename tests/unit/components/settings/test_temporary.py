@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 from tests.support.dev_values import (
-    FEDERATION,
     collect_errors,
     dev_with_changes,
     stack_with_shape,
@@ -39,9 +38,6 @@ def test_link_refuses_auto_delete_objects() -> None:
     values = dev_with_changes(f"{SHOP}/exchanges/orders", {"auto_delete": True})
     (line,) = collect_errors(values)
     assert line.startswith("warren:topology.vhosts.shop.exchanges.orders.auto_delete: links[0]")
-    values["links"] = [{**FEDERATION, "kind": "copy"}]
-    (line,) = collect_errors(values)
-    assert "'orders' can't be copied, since RabbitMQ may delete it" in line
 
 
 def test_shape_skips_auto_delete_exchanges() -> None:

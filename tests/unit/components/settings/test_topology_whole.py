@@ -10,7 +10,6 @@ import pytest
 from tests.support.dev_values import (
     build_values_with_west_objects,
     collect_errors,
-    dev,
     dev_with_changes,
 )
 from warren.components.settings import parse
@@ -31,8 +30,6 @@ def test_wildcard_permission_is_accepted_without_links() -> None:
         LEGACY, {"role": "application", "permissions": {"shop": dict.fromkeys(("read",), ".*")}}
     )
     values["links"] = []
-    values.get("dr", {}).pop("shape", None)
-    values["dr"] = {**values["dr"], **({"shape": "none"} if "shape" in dev()["dr"] else {})}
     parse(values, "dev")
 
 

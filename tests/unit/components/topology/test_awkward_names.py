@@ -59,7 +59,6 @@ def stack(name):
     ends = {"from": "east", "to": "west", "vhost": name}
     values["links"] = [
         {**ends, "exchanges": "."},
-        {**ends, "kind": "copy", "exchanges": "."},
         {
             **ends,
             "kind": "shovel",
@@ -113,9 +112,9 @@ def test_a_links_user_reads_its_own_queues_and_the_linked_exchange(name, recordi
         for item in recording.definitions("east")["permissions"]
         if item["user"] == "link:east.west:1"
     )
-    for own in (name, f"warren.tee.west.{name}", "warren.tee.west.shovel:audit"):
+    for own in (name, "warren.tee.west.shovel:audit"):
         assert fits(right["read"], own), own
-    for other in (f"{name}.dead", f"warren.tee.north.{name}", f"warren.holes.west.{name}"):
+    for other in (f"{name}.dead", "warren.tee.north.shovel:audit"):
         assert not fits(right["read"], other), other
     assert fits(right["configure"], f"federation: {name} -> warren-test-west A")
     assert not fits(right["configure"], f"federation: {name} -> warren-test-north A")
@@ -128,10 +127,10 @@ def test_link_uris_encode_the_vhost_and_link_names_differ(name, recording):
         for key in ("uri", "src-uri")
         if key in item["value"]
     ]
-    assert len(uris) == 3
+    assert len(uris) == 2
     assert {unquote(urlsplit(uri).path[1:]) for uri in uris} == {name}
     names = [link.name for link in parse(stack(name), "dev").links]
-    assert [link.count(":") for link in names] == [1, 2, 3]
+    assert [link.count(":") for link in names] == [1, 3]
 
 
 def test_awkward_user_names_give_valid_secret_and_resource_names(name, recording):

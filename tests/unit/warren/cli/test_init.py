@@ -37,8 +37,6 @@ def run_command(*arguments):
             {
                 "primary": "a",
                 "standby": ["no", "b"],
-                "shape": "active-passive",
-                "replicate": "queues",
             },
         ),
     ],

@@ -281,20 +281,6 @@ def test_an_upgrade_of_all_regions_changes_only_the_common_image(stack: Maintain
     assert stack.read_text() == before.replace(OLD, f"{OLD}-next")
 
 
-@pytest.mark.parametrize(("series", "fence"), [("4.2", False), ("4.3", True)])
-def test_an_upgrade_leaves_fencing_as_it_is(stack, east, series, fence):
-    text = stack.read_text().replace(OLD, f"rabbitmq:{series}.0\n    version: '{series}'")
-    # The replication of queues needs 4.3.
-    stack.file.write_text(text.replace("replicate: queues", "replicate: exchanges"))
-    deployed = []
-    east.deploy.side_effect = lambda _: deployed.append(stack.read_settings().dr.fence)
-    procedure = upgrade.plan_upgrade(stack, [], NEW)
-    run(procedure)
-    assert deployed == [fence] * 3
-    assert ("dr.fence: false" in str(procedure.notes)) is not fence
-    assert ("fence: false" in stack.read_text()) is not fence
-
-
 def test_an_image_that_fails_its_check_leaves_the_stack_file_unchanged(
     stack: MaintainedStack, east: Mock
 ) -> None:

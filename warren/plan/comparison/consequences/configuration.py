@@ -103,10 +103,9 @@ _RULES: Mapping[str, ValueRule] = {
     ),
     # With fencing it is 0, and the agent raises it once it has applied the region's role.
     r"connection_max": lambda was, now: (
-        "fencing is turned on (dr.fence): applications can connect only while the region is "
-        "primary."
+        "fencing is turned on: applications can connect only while the region is primary."
         if now == "0"
-        else "fencing is turned off (dr.fence): applications can connect whatever the region's "
+        else "fencing is turned off: applications can connect whatever the region's "
         "role, so two regions may accept messages at once."
         if was == "0"
         else _warn_if_lowered("clients that open more are refused.")(was, now)

@@ -46,22 +46,15 @@ def _definitions_document(inputs: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _describe_queue_change(
-    name: str, old: DefinitionsEntry, new: DefinitionsEntry, sides: DefinitionsPair
+    name: str, old: DefinitionsEntry, new: DefinitionsEntry, _sides: DefinitionsPair
 ) -> Iterator[Consequence]:
     if not new and (
         _is_standby_copy_object(name, "tee", "holes", "role") or name.endswith("/warren.primary")
     ):
         return  # always deleted, and reported with its link
     if not new and _is_standby_copy_object(name, "copy"):
-        in_vhost = f"vhosts[{old.get('vhost')}]" in sides.after
         yield Consequence(
-            f"Stream '{name}' is no longer declared, and gets no more copies. "
-            + (
-                "It stays until you delete it."
-                if in_vhost
-                else "If its source may have had messages, it stays for the copy's max_age."
-            ),
-            is_dangerous=True,
+            f"Stream '{name}' gets no more standby copies. It stays until you delete it."
         )
     elif not new:
         yield Consequence(

@@ -23,9 +23,8 @@ def compare_protection(
     for gap in after["gaps"]:
         protected = set(before["protected"].get(gap["vhost"], ()))
         if queues := [name for name in gap["queues"] if name in protected]:
-            extent = "some" if gap["partial"] else "the"
             yield Consequence(
-                f"A failover now loses {extent} messages of {format_names('queue', queues)} in vhost "
+                f"A failover now loses the messages of {format_names('queue', queues)} in vhost "
                 f"'{gap['vhost']}': {gap['reason']}.",
                 is_dangerous=True,
             )

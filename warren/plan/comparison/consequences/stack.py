@@ -241,14 +241,8 @@ def _describe_link_changes(before: Sequence[Spec], after: Spec) -> Iterator[Cons
         target = after["regions"].get(link["to"])
         if link["name"] in remaining or target is None or link["from"] not in after["regions"]:
             continue  # reported with its region
-        if link["kind"] == "copy" and (pair := (link["from"], link["to"])) in replicated:
-            if pair not in earlier:
-                yield Consequence(
-                    f"The copies of {link['from']} in {link['to']} (vhost {link['vhost']}) end before its "
-                    "replica is complete: until then a failover loses more. Write dr.replicate: both first.",
-                    is_dangerous=True,
-                )
-            continue
+        if link["kind"] == "copy":
+            continue  # the replica takes its place, or the update is refused
         consequence = find_link_kind(str(link["kind"])).removal_consequence
         text = (
             f"Link {link['from']} -> {link['to']} (vhost {link['vhost']}) is removed: "

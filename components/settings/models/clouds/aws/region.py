@@ -110,7 +110,7 @@ class EksNetwork(Model):
     security_group_rules: Annotated[int, Field(ge=RULES_QUOTA, le=1000)] = Field(
         default=RULES_QUOTA,
         description="The account's quota of inbound rules per security group (L-0EA8095F). Each source "
-        "range of the brokers' load balancer needs two, or three with dr.fence.",
+        "range of the brokers' load balancer needs two, or three with a standby.",
     )
 
 

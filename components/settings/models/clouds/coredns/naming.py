@@ -52,7 +52,7 @@ class NameServerService(Model):
 class CorednsNaming(NamingBase):
     """A zone that CoreDNS serves in every region.
 
-    Every region's name servers answer for all regions, and work without the others. With `dr.fence` each
+    Every region's name servers answer for all regions, and work without the others. With a standby each
     server asks the regions which one is primary, and the global name points to that one; without, to
     `dr.primary`.
     """

@@ -72,7 +72,7 @@ def test_label_values_are_html_escaped() -> None:
 
 def test_panel_without_series_shows_a_placeholder() -> None:
     text = render_page(RegionMetrics("east"))
-    for words in ("no data", "no copies", "fencing is off", "no shovels"):
+    for words in ("no data", "fencing is off", "no shovels"):
         assert f'<div class="none">{words}</div>' in text
 
 

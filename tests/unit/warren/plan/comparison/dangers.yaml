@@ -122,14 +122,14 @@
     linked what matches '\^\(extra\)\$'; this is no longer linked
 
 - stack: shop
-  before: { "warren:dr": { shape: active-passive, fence: false } }
-  change: { "warren:dr": { fence: null } }
+  before: { "warren:links": [] }
+  change: { "warren:dr": { shape: null } }
   says: |
     connection_max none -> 0: fencing is turned on
 
 - stack: shop
-  before: { "warren:dr": { shape: active-passive } }
-  change: { "warren:dr": { fence: false } }
+  before: { "warren:dr": { shape: active-passive }, "warren:links": [] }
+  change: { "warren:dr": { shape: none } }
   says: |
     connection_max 0 -> none: fencing is turned off
 

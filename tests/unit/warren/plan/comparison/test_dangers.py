@@ -95,5 +95,5 @@ def test_a_change_of_converting_vhosts_is_explained_and_restarts_nothing():
     assert "'shop' converts classic queues" in text
     assert "restart" not in text
     assert "'jobs' gets convert_classic_queues: false" in str(sentences(found))
-    found = compare_change("shop", {"warren:dr": {"replicate": "exchanges"}}, base)
+    found = compare_change("shop", {"warren:dr": {"shape": "none", "replicate": None}}, base)
     assert "declarations of converted queues" in str(sentences(found))

@@ -31,7 +31,7 @@ def test_ready_standby_reports_loss_and_repeat_seconds() -> None:
 @pytest.mark.parametrize(
     ("replica", "more", "reason"),
     [
-        ({}, {"role": None}, "dr.fence is off"),
+        ({}, {"role": None}, "fencing is inactive"),
         ({}, {"inventories": {}}, "which messages of east are unprotected is unknown"),
         ({"complete_until": None}, {}, "the replica of east is not complete yet"),
         ({"behind_seconds": 30}, {}, "30 s behind"),

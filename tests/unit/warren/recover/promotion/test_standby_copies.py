@@ -8,7 +8,9 @@ import pytest
 
 from tests.unit.warren.recover.estate import KNOWN, link_regions
 from tests.unit.warren.recover.fake_stack import Estate, FakeRegion, fake_stack
+from warren.deploy.losses import check_losses
 from warren.errors import WarrenError
+from warren.project.project import read_project
 
 __all__ = ["fake_stack"]
 
@@ -84,3 +86,12 @@ def test_a_restarted_primary_with_copies_is_opened_again(fake_stack):
     east.replica["complete_until"] = None
     assert fake_stack.type("failover --to east --lost west --yes").exit_code == 0
     assert east.state["role"]["open"]
+
+
+def test_up_ends_no_copies_while_the_replica_is_incomplete(fake_stack):
+    outputs = replace(fake_stack.outputs, links=BOTH)
+    project = read_project(fake_stack.directory, "prod")
+    assert check_losses(outputs, project, None, ()) == []
+    fake_stack.regions["west"].replica["complete_until"] = None
+    with pytest.raises(WarrenError, match="copies of east in west, whose replica is not complete"):
+        check_losses(outputs, project, None, ())

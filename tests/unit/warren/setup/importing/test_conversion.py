@@ -107,7 +107,7 @@ def test_rabbitmq_conf_keys_are_converted_to_their_settings():
     assert (logins.backends, logins.servers, logins.ports) == (["http"], ["192.0.2.1/32"], [443])
     assert settings.topology.users["app"].permissions["/"].read == "^a"
     assert all(key in report for key in ("heartbeat", "cacertfile", "2.authn"))
-    assert (settings.dr.fence, settings.dr.replicates_queues) == (True, True)
+    assert settings.dr.replicates_queues
 
 
 @pytest.mark.parametrize(

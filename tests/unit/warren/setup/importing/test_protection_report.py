@@ -3,8 +3,8 @@
 import re
 
 import pytest
-import yaml
 
+from tests.support.dev import config_without_monitoring
 from tests.support.pages import read_section
 from tests.support.paths import ROOT
 from tests.unit.warren.setup.importing.command import FILES, REGIONS, imported, run
@@ -68,17 +68,16 @@ def test_the_report_of_one_region_promises_no_failover(tmp_path):
     assert "would protect:\n  Nothing: the stack has one region" in text
 
 
-def test_a_retry_queue_that_ends_a_copy_is_a_danger_in_a_comparison():
+def test_an_excluded_queue_is_a_danger_in_a_comparison():
+    config = config_without_monitoring()
+    excluding = config["warren:dr"] | {"exclude": [{"vhost": "shop", "queues": "^orders"}]}
     before, after = (
-        describe_project(Project(ROOT, "warren", "shop", config["config"]), "salt", {})
-        for name in ("stack-without-retry.yaml", "stack-with-retry.yaml")
-        for config in [yaml.safe_load((BROUGHT / name).read_text("utf-8"))]
+        describe_project(Project(ROOT, "warren", "shop", one), "salt", {})
+        for one in (config, config | {"warren:dr": excluding})
     )
-    assert any("default exchange" in warning for warning in after["warnings"])
     comparison = compare_descriptions("shop", "main", before, after)
     (danger,) = comparison.dangers
     assert danger.startswith("A failover now loses the messages of queue 'orders.work' in vhost")
-    assert any("List them in dr.copies" in note for note in comparison.notes)
     undone = compare_descriptions("shop", "main", after, before)
     assert not undone.dangers
     assert "A failover now protects queue 'orders.work' in vhost 'shop'." in undone.notes

@@ -75,7 +75,7 @@ def run(tmp_path):
 def test_two_kind_clusters_need_no_argument(run, east):
     east[SERVICES]["items"] = [{"spec": {"ports": [{"nodePort": 30671}]}}]
     settings, _ = run("init")
-    assert (settings.dr.candidates, settings.dr.fence) == (("east", "west"), True)
+    assert (settings.dr.candidates, settings.dr.replicates_queues) == (("east", "west"), True)
     assert list_warnings(settings) == []
     region = settings.regions["east"]
     service, advertise = region.broker.service, region.advertise

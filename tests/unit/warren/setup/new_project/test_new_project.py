@@ -95,7 +95,7 @@ def test_prod_samples_are_valid_and_can_fail_over(cloud):
     }
     settings = parse(own, "prod")
     assert {region.cloud for region in settings.regions.values()} == {cloud}
-    assert (settings.production, settings.dr.fence) == (True, True)
+    assert (settings.production, settings.dr.replicates_queues) == (True, True)
     assert settings.monitoring is not None
 
 

@@ -11,10 +11,8 @@
     service: { allowed_sources: [198.51.100.0/24] } # your applications
   warren:dr:
     primary: east
-    standby: [west]
+    standby: [west] # each keeps a replica of the other's queues
     epoch: 1
-    shape: active-passive # each keeps a replica of the other's queues
-    replicate: queues
   warren:monitoring: # add receivers and a dead man's switch: warren docs monitoring
     kind: own
     prometheus: { image: "prom/prometheus:v3.13.7@sha256:0000000000000000000000000000000000000000000000000000000000000000" }

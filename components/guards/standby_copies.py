@@ -1,0 +1,57 @@
+"""Refuses the update of a stack whose messages may depend on standby copies.
+
+warren 0.11.0 kept these in streams `warren.copy.*`, and only its agents can deliver them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from warren.components.guards.definitions import read_deployed_epoch
+from warren.components.settings.models.dr import Dr
+from warren.components.settings.models.links.replication import has_replication
+from warren.components.state.deployed import DeployedState
+from warren.components.state.fence import read_fence
+from warren.components.state.resources import JOB, TOPOLOGY, ResourceKey
+
+_STEPS = (
+    "With warren 0.11.0 (14edfc7e), finish each failover, failback and replay, write dr.replicate: both, run "
+    "`up`, and wait until `warren status` shows the links of kind replication as running. Then upgrade, and "
+    "remove that key: docs/upgrading.md#standby-copies"
+)
+
+
+def validate_end_of_copies(
+    state: DeployedState, documents: Mapping[str, Mapping[str, Any]], dr: Dr
+) -> Iterator[str]:
+    """Yields an error unless a replica takes the place of each region's copies.
+
+    Args:
+        documents: the deployed definitions, by the regions' names in the state.
+    """
+    keepers = [name for name, document in documents.items() if _has_copies(document)]
+    if keepers and (obstacle := next(_list_obstacles(state, documents, keepers, dr), None)):
+        yield (
+            f"The stack has standby copies in {', '.join(keepers)}, which this release can't deliver, and "
+            f"{obstacle}. {_STEPS}"
+        )
+
+
+def _has_copies(document: Mapping[str, Any]) -> bool:
+    return any(queue["name"].startswith("warren.copy.") for queue in document.get("queues", ()))
+
+
+def _list_obstacles(
+    state: DeployedState, documents: Mapping[str, Mapping[str, Any]], keepers: list[str], dr: Dr
+) -> Iterator[str]:
+    for name in keepers:
+        if not has_replication(documents[name]):
+            yield f"{name} has no replica"
+        if not state.has_succeeded(ResourceKey((TOPOLOGY, JOB), f"{name}-topology")):
+            yield f"the last update of {name} has not finished"
+    deployed = list(documents.values())
+    for name in (*dr.lost, *(x for item in deployed for x in read_fence(item).get("lost", ()))):
+        yield f"{name} is lost"
+    if dr.epoch != read_deployed_epoch(deployed):
+        yield "the roles have changed since its last update"

@@ -1,1 +1,0 @@
-"""What only programs and stacks of earlier releases need. No other folder imports this one."""
