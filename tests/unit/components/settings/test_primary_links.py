@@ -276,7 +276,7 @@ def test_the_backlog_of_a_copy_within_the_cluster_is_replicated():
 
 def test_without_the_plugin_an_external_shovel_stays_in_the_declared_primary():
     values = make_values(
-        shovels={"one": {**FETCH, "regions": ["primary"]}}, shape=None, replicate=None
+        shovels={"one": {**FETCH, "regions": ["primary"]}}, shape="none", replicate=None
     )
     assert [list_components(values, name).get("one") for name in ("east", "west")] == [
         "shovel",
