@@ -16,6 +16,9 @@ from warren.project.listing import join_first
 from warren.project.project import Project
 from warren.project.suggestions import suggest_command
 
+_UNDELIVERED = ("warren.tee.", "warren.copy.", "warren.leftovers")
+"""Prefixes of warren's queues whose messages may be nowhere else: shovels' backlogs, and former copies."""
+
 
 def list_removed_regions(outputs: StackOutputs[str], project: Project) -> list[str]:
     """Returns the deployed regions that are no longer declared. Empty if the declaration is invalid, which
@@ -35,8 +38,6 @@ def refuse_region_loss(
     outputs: StackOutputs[str], regions: Collection[str], stack: str, directory: Path
 ) -> None:
     """Refuses to delete regions, unless their queues are known to be empty.
-
-    Internal queues between regions do not count: another region has their messages too.
 
     Args:
         regions: the regions that are to be deleted.
@@ -88,5 +89,6 @@ def _list_nonempty_queues(management: Management) -> Iterator[str]:
         # The statistics are too old to prove that a stream is empty.
         counts |= {key: length for key, length in lengths.items() if key in streams and length}
     for (vhost, name), number in sorted(counts.items()):
-        if number != 0 and not name.startswith(RESERVED_PREFIXES):
+        is_plumbing = name.startswith(RESERVED_PREFIXES) and not name.startswith(_UNDELIVERED)
+        if number != 0 and not is_plumbing:
             yield f"{vhost}/{name} ({'unknown' if number is None else number})"
