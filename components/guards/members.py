@@ -52,18 +52,24 @@ def find_joining_losses(region: str, documents: _Documents, dr: Dr) -> Iterator[
         )
 
 
-def find_unasked_standbys(
+def find_closing_standbys(
     documents: Mapping[str, Mapping[str, Any]], context: Context, dr: Dr
 ) -> Iterator[Loss]:
-    """Yields the same for the regions of an estate, unless it writes its shape.
+    """Yields the same for the regions of an estate.
 
     Args:
         documents: the deployed definitions, by the regions' names in the state.
     """
-    for region in () if "shape" in dr.model_fields_set else dr.standby:
+    is_fenced = read_deployed_epoch(list(documents.values())) is not None
+    remedy = (
+        f"remove it from {name_key('dr.standby')}"
+        if is_fenced
+        else f"write {name_key('dr.shape')}: none"
+    )
+    for region in dr.standby if dr.shape == "active-passive" else ():
         document = documents.get(context.resource_name(region))
         for loss in find_joining_losses(region, [document] if document else [], dr):
-            kept = f"To keep {region} open, without a replica, write {name_key('dr.shape')}: none"
+            kept = f"To keep {region} open, without a replica, {remedy}"
             yield replace(loss, text=f"{loss.text}. {kept}")
 
 

@@ -18,7 +18,8 @@ from warren.components.state.resources import JOB, TOPOLOGY, ResourceKey
 _STEPS = (
     "With warren 0.11.0 (14edfc7e), finish each failover, failback and replay, write dr.replicate: both, run "
     "`up`, and wait until `warren status` shows the links of kind replication as running. Then upgrade, and "
-    "remove that key: docs/upgrading.md#standby-copies"
+    "remove that key. To go without a replica, deploy dr.shape: none with 0.11.0: "
+    "docs/upgrading.md#standby-copies"
 )
 
 

@@ -23,9 +23,9 @@ from warren.components.guards.losses import Loss, find_losses, list_shrinking_re
 from warren.components.guards.lost_regions import LostRegion, LostRegions
 from warren.components.guards.members import (
     Membership,
+    find_closing_standbys,
     find_joining_losses,
     find_leaving_losses,
-    find_unasked_standbys,
     validate_first_role,
 )
 from warren.components.guards.objects import transform_object
@@ -323,7 +323,7 @@ class UpdateCheck:
             return find_leaving_losses(settings.dr.primary, documents)
         return chain(
             definitions.find_removed_vhosts(documents, settings),
-            find_unasked_standbys(self._read_region_documents(), self._context, settings.dr),
+            find_closing_standbys(self._read_region_documents(), self._context, settings.dr),
             find_stack_limit_losses(self._context, settings),
         )
 

@@ -12,6 +12,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.credentials import is_credential
 from warren.components.settings.validation.model import (
     Finding,
+    Loc,
     Model,
     format_key_path,
     prefix_findings,
@@ -69,7 +70,23 @@ def translate_validation_error(
         # "[key]" is pydantic's mark for the key of a mapping.
         (tuple(part for part in item["loc"] if part != "[key]"), _translate_error(item, model))
         for item in error.errors()
+        if item["type"] != "default_factory_not_called"  # it only follows from another key's error
     ]
+
+
+_KEYS_OF_COPIES: Mapping[Loc, str] = {
+    ("dr", "copies"): "follow docs/upgrading.md#standby-copies, and then remove this key",
+    ("backup", "exchanges"): "write queues in its place, which is null for the definitions alone",
+    ("thresholds", "mark_age"): "remove this key",
+}
+"""The remedies of keys for which the most similar key would be a wrong advice."""
+
+
+def _describe_unknown_key(loc: Loc, model: type[Model]) -> str:
+    if remedy := _KEYS_OF_COPIES.get(loc[-2:]):
+        return f"standby copies are gone; {remedy}"
+    meant = suggest_similar(str(loc[-1]), list_valid_keys(model, loc[:-1]))
+    return f"unknown key{meant or ';'} see docs/configuration.md for all keys"
 
 
 def _translate_error(error: Mapping[str, Any], model: type[Model]) -> str:
@@ -80,8 +97,7 @@ def _translate_error(error: Mapping[str, Any], model: type[Model]) -> str:
         # A message may contain the value.
         return "invalid value; it is not shown, since it may be a secret"
     if kind == "extra_forbidden":
-        meant = suggest_similar(str(loc[-1]), list_valid_keys(model, loc[:-1]))
-        return f"unknown key{meant or ';'} see docs/configuration.md for all keys"
+        return _describe_unknown_key(loc, model)
     if kind.startswith(("int_", "float_")) and given in ("true", "false"):
         return f"should be a number; YAML reads an unquoted yes, no, on or off as {given}"
     if kind in ("too_short", "too_long"):

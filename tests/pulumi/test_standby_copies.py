@@ -98,6 +98,7 @@ def test_stack_with_both_moves_over_by_one_update_and_loses_nothing(team):
     with team.edit_config() as config:
         config["warren:dr"] |= {"replicate": "exchanges", "lost": []}
     team.run(UP)
+    team.run(WARREN.format("replay --of east --region west --yes"))
     team.run(WARREN.format("leftovers --region east --set-aside --yes"))
     with team.edit_config() as config:
         config["warren:dr"]["replicate"] = "both"

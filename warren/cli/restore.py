@@ -62,7 +62,7 @@ def restore(
     from_: Annotated[
         str | None,
         typer.Option(
-            "--from", description="With several standbys: the one whose backups are read."
+            "--from", description="The standby, or former standby, whose backups are read."
         ),
     ] = None,
     repository: Annotated[

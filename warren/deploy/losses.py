@@ -13,6 +13,7 @@ from warren.project.declared_roles import read_lost_regions
 from warren.project.project import Project
 from warren.project.suggestions import suggest_command
 from warren.recover.detection.replicas import is_replicated
+from warren.recover.journal.records import has_unfinished_replay
 from warren.recover.promotion.standby import needs_replay
 
 
@@ -48,8 +49,14 @@ def _refuse_incomplete_replicas(outputs: StackOutputs[str], project: Project) ->
     links = outputs.links
     for source, target in sorted({(link.from_, link.to) for link in links if link.kind == "copy"}):
         if is_replicated(links, source, target):
-            state = LiveRegion(outputs, target, project.directory).fetch_agent_state()
-            if needs_replay(links, source, target, state or {}):
+            state = LiveRegion(outputs, target, project.directory).fetch_agent_state() or {}
+            if has_unfinished_replay(state):
+                raise WarrenError(
+                    f"{target} is still replaying standby copies, which the update would end.",
+                    "Let warren 0.11.0 (commit 14edfc7e) finish that promotion. Nothing was changed.",
+                    2,
+                )
+            if needs_replay(links, source, target, state):
                 raise WarrenError(
                     f"The update would end the standby copies of {source} in {target}, whose replica is not "
                     "complete yet.",

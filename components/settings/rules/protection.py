@@ -11,7 +11,6 @@ from typing import Any, Literal, get_args
 
 from warren.components.settings.models.dr import Dr, list_exclusions, select_patterns
 from warren.components.settings.models.links.base import LinkBase
-from warren.components.settings.models.topology.deployed_policies import compute_queue_settings
 from warren.components.settings.models.topology.queues import Queue
 from warren.components.settings.models.topology.topology import (
     Topology,
@@ -154,13 +153,3 @@ def format_names(noun: str, names: Sequence[str]) -> str:
     shown = ", ".join(f"'{name}'" for name in names[:_NAMED])
     rest = f" and {len(names) - _NAMED} more" if len(names) > _NAMED else ""
     return f"{noun}{'' if len(names) == 1 else 's'} {shown}{rest}"
-
-
-def list_expiring_queues(region: str, topology: Topology) -> list[tuple[str, str]]:
-    """Returns vhost and name of a region's queues that expire without consumers, as they do in a standby."""
-    return sorted(
-        (name, queue)
-        for name, vhost in topology_in_region(topology, region).vhosts.items()
-        for queue, declared in vhost.queues.items()
-        if declared.type == "quorum" and "expires" in compute_queue_settings(vhost, queue)
-    )

@@ -1,4 +1,4 @@
-"""One stack goes from copies to replicas, loses primaries by hand and by election, and opens all regions."""
+"""One stack gets replicas, loses primaries by hand and by election, and opens all regions."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 REGIONS = ("east", "west", "north")
 COUNT = 50
+ALONE = {"shape": "none", "replicate": None, "fence": False}
 
 
 class Three(Replicated):
@@ -28,6 +29,8 @@ class Three(Replicated):
         regions["north"] = {**regions["west"], "context": "lab-north"}
         config["warren:lab"]["regions"] = list(REGIONS)
         dr["standby"] = [name for name in REGIONS if name != dr["primary"]]
+        if dr["epoch"] == 1 and dr["shape"] != "none":
+            config["warren:accept_loss"] = [f"standby/{name}" for name in dr["standby"]]
         rights = dict.fromkeys(
             ("configure", "write", "read"), "^(tasks|log.*|orders.*|amq[.]default)$"
         )
@@ -65,14 +68,14 @@ class Three(Replicated):
 def three_regions(
     tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None
 ) -> Iterator[Three]:
-    with running_stack(tmp_path_factory.mktemp("shapes"), Three, replicate="exchanges") as estate:
+    with running_stack(tmp_path_factory.mktemp("shapes"), Three, **ALONE) as estate:
         yield estate
 
 
 def test_a_backlog_from_before_the_replication_comes_once_after_two_lost_primaries(three_regions):
     first = three_regions.publish_tasks("east", "east")
     three_regions.publish_to("east", COUNT)
-    three_regions.up("east", 1, replicate="both")
+    three_regions.up("east", 1)
     for standby in ("west", "north"):
         assert three_regions.wait_until_replicated(standby, "east")["messages"] == 2 * COUNT
 
@@ -81,9 +84,7 @@ def test_a_backlog_from_before_the_replication_comes_once_after_two_lost_primari
     assert three_regions.wait_until_replicated("north", "west")["messages"] == 3 * COUNT
     three_regions.lose("west", "north")
     assert three_regions.take_bodies("north") == first + second
-    assert len(three_regions.take_bodies("north", QUEUE)) == COUNT, (
-        "the copies are not replayed as well"
-    )
+    assert len(three_regions.take_bodies("north", QUEUE)) == COUNT
 
     for region in ("east", "west"):
         three_regions.lab.heal(region)
@@ -96,7 +97,7 @@ def test_a_backlog_from_before_the_replication_comes_once_after_two_lost_primari
 def test_the_more_complete_of_two_standbys_is_elected(three_regions):
     three_regions.wait_until_all_are_heard()
     epoch = three_regions.fence("north")["epoch"] + 1
-    three_regions.up("north", epoch, replicate="both", automatic={})
+    three_regions.up("north", epoch, automatic={})
     poll_until(
         lambda: all(
             (voter := parse_voter(three_regions.report(name)))
@@ -125,9 +126,7 @@ def test_the_more_complete_of_two_standbys_is_elected(three_regions):
 def test_an_open_region_takes_over_the_queues_of_another_beside_its_own(three_regions):
     three_regions.wait_until_all_are_heard()
     three_regions.run("pause")
-    three_regions.up(
-        "west", three_regions.fence("west")["epoch"] + 1, shape="active-active", replicate="queues"
-    )
+    three_regions.up("west", three_regions.fence("west")["epoch"] + 1, shape="active-active")
     bodies = {region: three_regions.publish_tasks(region, region, "log.own") for region in REGIONS}
     # An open region keeps another one's stream in the replica too.
     assert three_regions.wait_until_replicated("west", "east")["messages"] == 2 * COUNT

@@ -49,11 +49,6 @@ def list_shovels(management: Management) -> Shovels:
     return frozenset((str(item["vhost"]), str(item["name"])) for item in found)
 
 
-def create_shovel(management: Management, vhost: str, name: str, parameter: JsonMapping) -> None:
-    """Starts a shovel, or replaces the one with that name."""
-    management.put(api_path("parameters", "shovel", vhost, name), parameter)
-
-
 def delete_shovel(management: Management, vhost: str, name: str) -> None:
     """Deletes a shovel, if it exists."""
     management.delete(api_path("parameters", "shovel", vhost, name))

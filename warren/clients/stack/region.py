@@ -8,7 +8,6 @@ from __future__ import annotations
 import base64
 import concurrent.futures
 import json
-import time
 from collections.abc import Callable, Generator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
@@ -338,13 +337,6 @@ def retry_while_silent[Answer](step: Callable[[], Answer], progress: Progress) -
             failures.append(error)
             report(f"{error.message.removesuffix('.')}; retrying for {SILENT_SECONDS:.0f} s")
     raise failures[-1]
-
-
-def refuse_long_silence(error: SilentRegionError, since: float, remedy: str) -> None:
-    """Raises a `WarrenError` once a region has been silent for `SILENT_SECONDS`; `since`: its last answer."""
-    if time.monotonic() - since > SILENT_SECONDS:
-        message = f"{error.message.removesuffix('.')}, for {SILENT_SECONDS:.0f} s now."
-        raise WarrenError(message, remedy) from None
 
 
 def api_path(kind: str, *names: str) -> str:

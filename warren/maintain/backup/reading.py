@@ -34,7 +34,8 @@ def read_contents(storage: BackupStorage, wanted: RestoreRequest) -> BackupConte
     elif wanted.messages:
         none = f"No region backs up messages of {wanted.source}."
         if not wanted.definitions:
-            raise WarrenError(none, "That needs a second region: docs/backup.md.", 2)
+            remedy = "That needs a standby. For a former standby's backups, add --from REGION."
+            raise WarrenError(none, remedy, 2)
         found.notes.append(none)
     return found
 

@@ -17,7 +17,7 @@ from warren.project.printable import escape_controls, quote_for_shell
 _CONTENTS = {
     r"warren\.copy\.": "a standby copy of another region's messages, also of acknowledged ones",
     # A shovel's outbound queue has the same prefix.
-    r"warren\.tee\.[^.]+\.(?!shovel:)": "messages that had not reached a standby copy",
+    r"warren\.tee\.[^.]+\.(?!shovel:)": "messages for a standby copy, also acknowledged ones, which expire",
     r"warren\.leftovers\.": "messages that were quarantined after a promotion",
     r"warren\.leftovers-expired\.": "quarantined messages that have expired",
 }

@@ -41,6 +41,12 @@ def read_records(region: str, state: Mapping[str, Any] | None) -> list[Entry]:
     return [_convert_record(region, record) for record in records]
 
 
+def has_unfinished_replay(state: Mapping[str, Any]) -> bool:
+    """Whether an agent's report has a promotion that is still replaying standby copies."""
+    records: list[_Record] = state.get("promotions") or []
+    return any(record["state"] == "replaying" and _is_replay(record) for record in records)
+
+
 def _is_replay(record: _Record) -> bool:
     """Whether it is a stored promotion that replayed standby copies, from their watermarks."""
     return record.get("method") != "replica" and bool(record.get("marks"))

@@ -83,7 +83,8 @@ def test_copies_do_not_end_before_the_update_that_added_the_replica_has_finished
     assert_refused(outputs, ROLES, "the last update of shop-west has not finished")
 
 
-def test_running_standby_without_a_shape_is_not_closed_unasked():
+def test_running_standby_without_a_replica_is_not_closed_unasked():
+    assert_refused(deploy_release(), ROLES | {"shape": "active-passive"}, "would refuse its appl")
     assert_refused(deploy_release(), ROLES, "(?s)would refuse its applications.*shape: none")
     kept = Update(deploy_release()).run(write_program(ROLES | {"shape": "none"}))
     assert "warren_fence" not in str(kept.read_document("shop-west-definitions"))

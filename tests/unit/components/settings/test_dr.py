@@ -128,3 +128,22 @@ def test_a_lost_region_stays_a_standby_with_its_links() -> None:
     assert (before.dr.lost, after.dr.lost) == ([], ["north"])
     assert after.links == before.links
     assert after.dr.role("north") == "standby"
+
+
+def test_wrong_role_causes_no_error_of_the_default_shape() -> None:
+    dr = {"primary": "east", "standby": ["west"], "epoch": 0}
+    (line,) = collect_errors(stack_with_shape() | {"dr": dr})
+    assert line.startswith("warren:dr.epoch: ")
+
+
+@pytest.mark.parametrize(
+    "section",
+    [
+        {"dr": {"primary": "east", "standby": ["west"], "copies": []}},
+        {"backup": {"to": {"volume": {"claim": "backups"}}, "exchanges": None}},
+        {"monitoring": {"kind": "own", "thresholds": {"mark_age": "5s"}}},
+    ],
+)
+def test_key_of_standby_copies_gets_its_step_and_no_similar_key(section: dict[str, Any]) -> None:
+    (line,) = collect_errors(stack_with_shape() | section)
+    assert ": standby copies are gone; " in line

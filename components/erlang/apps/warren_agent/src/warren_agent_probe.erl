@@ -76,5 +76,5 @@ primary_response(#{open := true}, #{result := {error, _}}, _) ->
 primary_response(#{open := true}, _, _) ->
     {503, "open, and whether its broker confirms messages is not known"};
 primary_response(#{open := false, why := Why}, _, _) -> {503, ["closed: ", Why]};
-primary_response(off, _, _) -> {503, "no role: dr.fence is off"};
+primary_response(off, _, _) -> {503, "no role: the region is not fenced"};
 primary_response(unknown, _, _) -> {503, "not known yet"}.

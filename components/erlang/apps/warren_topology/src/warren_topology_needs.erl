@@ -39,7 +39,8 @@ visit(#{vhost := Vhost, exchange := Exchanges, bindings := Bindings} = Layout, {
     Passed = [Binding || #{<<"destination">> := To, <<"routing_key">> := Bound} = Binding
                              <- maps:get(Name, Bindings, []),
                          %% The outbound queue of a link that is gone would only fill.
-                         string:prefix(To, "warren.") =:= nomatch,
+                         string:prefix(To, "warren.") =:= nomatch
+                             orelse string:prefix(To, "warren.leftovers") =/= nomatch,
                          can_route(Type, Bound, Key)],
     Alternate = effective_setting(Layout, {exchange, Name}, <<"alternate-exchange">>,
                                   <<"alternate-exchange">>, none),

@@ -52,7 +52,7 @@ classify_queue(<<"warren.copy.", _/binary>>) -> copy;
 classify_queue(_) -> other.
 
 %% Nothing feeds a standby copy any more, and it may have a lost region's only messages. So it loses its
-%% limits.
+%% limits. An outbound queue's messages keep the expiry that they got on arrival.
 -spec select_keys({warren_topology_layout:kind(), binary()}, warren_topology_document:object()) ->
           warren_topology_document:object().
 select_keys({Kind, Name}, Keys) ->

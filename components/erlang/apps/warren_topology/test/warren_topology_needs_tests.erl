@@ -42,6 +42,12 @@ declared_and_outbound_queues_are_not_followed_test() ->
     ?assertEqual([], targets(to(x), #{bindings => [binding(x, staying, ''), binding(y, a, ''),
                                                    binding(x, 'warren.tee.west.x', '')]})).
 
+the_queue_of_expired_leftovers_is_followed_test() ->
+    Expired = 'warren.leftovers-expired.work',
+    Layout = layout(#{queues => [queue(work, to(x)), queue(Expired)], bindings => [binding(x, Expired, '')]}),
+    Item = warren_topology_document:build_item(<<"queues">>, maps:get(vhost, Layout), atom_to_binary(Expired)),
+    ?assert(lists:member(Item, warren_topology_needs:list_dependencies(Layout, <<"work">>, #{}))).
+
 topics_match_as_in_rabbitmq_test_() ->
     [?_assertEqual(Matches, warren_topology_needs:is_topic_match(list_to_binary(Bound), list_to_binary(Key)))
      || {Bound, Key, Matches} <- [{"#", "", true}, {"*", "", false}, {"a.#", "a", true}, {"a.*", "a", false},

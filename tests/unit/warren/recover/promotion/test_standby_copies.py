@@ -95,3 +95,14 @@ def test_up_ends_no_copies_while_the_replica_is_incomplete(fake_stack):
     fake_stack.regions["west"].replica["complete_until"] = None
     with pytest.raises(WarrenError, match="copies of east in west, whose replica is not complete"):
         check_losses(outputs, project, None, ())
+
+
+def test_up_ends_no_copies_while_they_are_replayed(fake_stack, monkeypatch):
+    replay = {"state": "replaying", "marks": {"shop/work": 1}}
+    state = FakeRegion.state.fget
+    monkeypatch.setattr(
+        FakeRegion, "state", property(lambda one: state(one) | {"promotions": [replay]})
+    )
+    outputs = replace(fake_stack.outputs, links=BOTH)
+    with pytest.raises(WarrenError, match="west is still replaying standby copies"):
+        check_losses(outputs, read_project(fake_stack.directory, "prod"), None, ())
