@@ -24,8 +24,8 @@ UP = "pulumi up --yes --skip-preview"
 WARREN = ".venv/bin/warren {} --stack " + STACK
 STATUS = WARREN.format("status")
 
-_DISPOSABLE = r":Job::|:ConfigMap::\w+-plugin-\w+$|::\(kept [^:]*\)$"
-"""Jobs, the plugin's source, and the empty components under which a failover has kept that source."""
+_DISPOSABLE = r":Job::|:ConfigMap::\w+-(plugin-\w+|backup-copies)$|::\(kept [^:]*\)$"
+"""Jobs, the programs' source and settings, and the empty components under which a failover has kept them."""
 
 
 class ReleasedTeam(Team):
