@@ -24,7 +24,7 @@ UP = "pulumi up --yes --skip-preview"
 WARREN = ".venv/bin/warren {} --stack " + STACK
 STATUS = WARREN.format("status")
 
-_DISPOSABLE = r":Job::|:ConfigMap::\w+-(plugin-\w+|backup-copies)$|::\(kept [^:]*\)$"
+_DISPOSABLE = r":Job::|:ConfigMap::\w+-(plugin-\w+|backup-copies|promotion)$|::\(kept [^:]*\)$"
 """Jobs, the programs' source and settings, and the empty components under which a failover has kept them."""
 
 
