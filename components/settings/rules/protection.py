@@ -19,7 +19,6 @@ from warren.components.settings.models.topology.topology import (
 )
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.shared.argument_names import name_key
-from warren.components.shared.link_monitoring import REPLICATION
 
 Cause = Literal["classic", "regional", "temporary", "excluded", "no-replica"]
 
@@ -91,9 +90,11 @@ class Protection:
         return {"protected": dict(self.protected), "gaps": gaps}
 
 
-def judge_protection(dr: Dr, links: Sequence[LinkBase], topology: Topology) -> Protection:
-    """Judges each queue of the regions that applications publish in. `links` includes those of the shape."""
-    has_replica = any(link.kind == REPLICATION for link in links)
+def judge_protection(dr: Dr, _links: Sequence[LinkBase], topology: Topology) -> Protection:
+    """Judges each queue of the regions that applications publish in.
+
+    `plan --against` calls this function of another commit too, and that of 0.11.0 needs the links.
+    """
     sources = dr.candidates if dr.shape == "active-active" else (dr.primary,)
     exclusions = list_exclusions(dr, Topology())
     judged: dict[str, set[str]] = {name: set() for name in topology.vhosts}
@@ -103,7 +104,7 @@ def judge_protection(dr: Dr, links: Sequence[LinkBase], topology: Topology) -> P
             judged[name].update(vhost.queues)
             patterns = select_patterns(exclusions, name)
             for key, queue in vhost.queues.items():
-                if cause := _find_cause(dr, key, queue, patterns) if has_replica else "no-replica":
+                if cause := _find_cause(dr, key, queue, patterns):
                     groups.setdefault((name, cause), set()).add(key)
     gaps = [Gap(name, cause, tuple(sorted(queues))) for (name, cause), queues in groups.items()]
     gaps.sort(key=lambda gap: (gap.vhost, get_args(Cause).index(gap.cause)))
@@ -114,6 +115,8 @@ def judge_protection(dr: Dr, links: Sequence[LinkBase], topology: Topology) -> P
 
 def _find_cause(dr: Dr, name: str, queue: Queue, excluded: Sequence[str] | None) -> Cause | None:
     """Returns why a queue is not replicated. `excluded` has patterns, or None for the whole vhost."""
+    if not dr.replicates_queues:
+        return "no-replica"
     if excluded is None or any(matches_pattern(pattern, name) for pattern in excluded):
         return "excluded"
     if queue.auto_delete or not queue.durable:

@@ -78,7 +78,8 @@ def construct_resources(project: Project, state: DeployedState | None) -> Constr
 
 def _construct(project: Project) -> Construction:
     found = Construction({"vhosts": sorted((project.section("topology") or {}).get("vhosts", ()))})
-    if (project.section("dr") or {}).get("replicate", "exchanges") != "exchanges":
+    dr = project.section("dr") or {}
+    if dr.get("standby") and dr.get("shape") != "none":
         found.fingerprint["vhosts"].append("warren.replication")
     types: dict[int, str] = {}
 

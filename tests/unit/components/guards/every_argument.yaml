@@ -40,6 +40,11 @@ prelude: |
   def create_clusters(*names, **more):
       authority = mq.CertificateAuthority("ca")
       return [cluster(name, on(name), authority=authority, **more) for name in names]
+  def create_primary(target):
+      dr = mq.Failover(primary="a", standby=["b"])
+      own = dict(domain="mq.example.com", allowed_sources=SOURCES, authority=target.authority, failover=dr)
+      members = [mq.RabbitMQCluster(name, advertise=dict(host=f"{name}.test"), opts=on(name), **own) for name in "ab"]
+      return members[0], mq.VirtualHost("paired", clusters=[*members, target], **ROUTES)
 
 CertificateAuthority:
   program: cluster("east", on("east"), authority=mq.CertificateAuthority("ca", ARGUMENTS))
@@ -163,7 +168,7 @@ FederationLink:
       - message_ttl="2h" -> Job link-east
       - max_backlog="100Mi" -> Job link-east
       - overflow="drop-head" -> Job link-east
-      - follow_primary=False -> accepted
+      - follow_primary=False after source=(member := create_primary(west))[0], vhost=member[1] -> Release link.b-west
       - heartbeat=19 -> Job link-west
     - exchanges="^events$" -> Job link-west
     - max_hops=2 -> Job link-west

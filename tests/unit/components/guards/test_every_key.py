@@ -49,8 +49,9 @@ SETBACKS = (
     "older than the last rotation",
     "would not be promoted",
     "can't shrink",
+    "would become a standby",
 )
-"""Refusals of a lower series, generation or size, and of another primary at the same epoch."""
+"""Refusals of a lower series, generation or size, of another primary at the same epoch, and of a lock-out."""
 DROPS_MESSAGES = '"messages/'
 """In the refusal of a limit, which destroys no resource."""
 

@@ -6,6 +6,7 @@ import re
 import pytest
 
 from tests.support.changes import MISSING
+from tests.support.dev_values import FEDERATION
 from tests.support.projects import ignore_progress
 from warren.components.guards import RefusedError
 from warren.components.settings import SettingsError
@@ -19,7 +20,11 @@ LOSSES = {
         ["region/east", "region/west"],
         "east: namespace rabbitmq would be replaced, since metadata.name changes from rabbitmq to other",
     ),
-    "region": (WITHOUT_WEST, ["region/west"], "west: namespace rabbitmq would be deleted"),
+    "region": (
+        WITHOUT_WEST,
+        ["region/west", "vhost/warren.replication"],
+        "west: namespace rabbitmq would be deleted",
+    ),
     "brokers": ({"regions.east.broker.replicas": 1}, ["brokers/east"], "3 brokers would become 1"),
     "vhost": (
         {"topology.vhosts.audit": MISSING},
@@ -44,8 +49,13 @@ LOSSES = {
         "west: warren's plugin was tested with RabbitMQ 4.3, and never with 4.4",
     ),
     "series": (
-        {"regions.west.broker.version": "4.2", "regions.west.broker.image": "rabbitmq:4.2"},
-        ["series/west"],
+        {
+            "regions.west.broker.version": "4.2",
+            "regions.west.broker.image": "rabbitmq:4.2",
+            "dr.shape": "none",
+            "links": [FEDERATION],
+        },
+        ["series/west", "vhost/warren.replication"],
         "RabbitMQ 4.3 is deployed, and 4.2 can't read its data",
     ),
 }

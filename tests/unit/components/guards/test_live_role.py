@@ -9,7 +9,7 @@ from warren.clients.stack.region import make_silent_error
 from warren.components.settings.models.dr import Dr
 from warren.deploy import live_role
 
-DR = Dr.model_validate({"primary": "east", "fence": True, "automatic": {}})
+DR = Dr.model_validate({"primary": "east", "standby": ["west"], "automatic": {}})
 
 
 @pytest.mark.parametrize(

@@ -47,7 +47,7 @@ def assert_refused(outputs, dr, pattern):
     update = Update(outputs)
     with pytest.raises(RefusedError, match=pattern):
         update.run(write_program(dr))
-    assert [urn for urn in update.registered if "warren:" in urn] == []
+    assert [one.urn for one in update.registered.values() if one.type.startswith("warren:")] == []
 
 
 def test_copies_beside_a_replica_end_by_one_update_that_keeps_the_brokers():
