@@ -6,7 +6,7 @@
 # and labels. A number holds for ever; texts are promtool's, with a value every 15 seconds.
 
 names:
-  shovel out: warren_link_lag_seconds link=west.east:news:shovel:back,kind=shovel,from=west,to=east,by=backlog
+  notes out: warren_link_lag_seconds link=west.east:news,kind=federation,from=west,to=east,by=backlog
   replica in: warren_link_lag_seconds link=east.west:*:replication,kind=replication,from=east,to=west,by=heartbeat
   replica failing: warren_replica_failing source=east
   rewound ago: warren_replica_notice_age_seconds source=east,kind=rewound
@@ -14,7 +14,7 @@ names:
   forwarded ago: warren_replica_notice_age_seconds source=east,kind=forwarded
   news in: warren_link_lag_seconds link=east.west:news,kind=federation,from=east,to=west,by=heartbeat
   synchronous: warren_synchronous_state state=synchronous
-  fed: warren_link_fed link=west.east:news:shovel:back,kind=shovel,from=west,to=east,exchange=notes
+  fed: warren_link_fed link=west.east:news,kind=federation,from=west,to=east,exchange=notes
   undeclared: warren_unprotected_messages standby=east,reason=undeclared
   bypassed: warren_unprotected_messages standby=east,reason=bypassed
   left out: warren_unprotected_messages standby=east,reason=left_out
@@ -78,8 +78,8 @@ well:
   warren_region_epoch: 3
   told: 3
   ahead: -0.05
-  shovel out: 0.2
-  rabbitmq_detailed_queue_consumers vhost=news,queue=warren.tee.east.shovel:back: 1
+  notes out: 0.2
+  "rabbitmq_detailed_queue_consumers vhost=news,queue=federation: notes -> warren-test-east": 1
   news in: 0.5
   fed: 1
   heard: 1
@@ -250,7 +250,7 @@ alerts:
       says: The region's agent is down
       when: [1m]
   RegionUnreachable:
-    - fires: &gone { heard: 0, shovel out: late, replica in: late, news in: late }
+    - fires: &gone { heard: 0, notes out: late, replica in: late, news in: late }
       # What comes from it is lost, and it takes what goes to it: it is a link that broke.
       quiet: { heard: 0, replica in: late, news in: late }
       says: { Region east is unreachable from west: peer=east }
@@ -280,13 +280,13 @@ alerts:
       quiet: { dropped ago: 3600+15x400, forwarded ago: 0+15x400 }
       says: { Old messages of east did not fit into their queue: source=east }
   LinkLagging:
-    - fires: { replica in: 75, shovel out: 0.2 }
+    - fires: { replica in: 75, notes out: 0.2 }
       quiet: { replica in: 60 }
       says: { "Link east.west:*:replication lags 1m 15s behind (by heartbeat)": "replica in,peer=east" }
       when: [1m]
-    - fires: { shovel out: 120 }
-      quiet: { shovel out: 0.2x10 120x4 0.2x400 }
-      says: { "Link west.east:news:shovel:back lags 2m 0s behind (by backlog)": "shovel out,peer=east" }
+    - fires: { notes out: 120 }
+      quiet: { notes out: 0.2x10 120x4 0.2x400 }
+      says: { "Link west.east:news lags 2m 0s behind (by backlog)": "notes out,peer=east" }
       when: [1m]
   LinkSilent:
     - fires: { replica in: late }
@@ -323,17 +323,17 @@ alerts:
   LinkUnfed:
     - fires: { fed: 0 }
       quiet: { fed: 1x20 0x4 1x400 } # the link started again, and laid its bindings
-      says: { "Link west.east:news:shovel:back lacks the binding from exchange notes": "fed,peer=east" }
+      says: { "Link west.east:news lacks the binding from exchange notes": "fed,peer=east" }
       when: [1m]
   LinkVanished:
-    - fires: { news in: null, shovel out: null }
+    - fires: { news in: null, notes out: null }
       # Nobody measures: that is told, and not of each link.
-      quiet: { news in: null, shovel out: null, warren_warden_active: 0 }
+      quiet: { news in: null, notes out: null, warren_warden_active: 0 }
       says:
         There are no metrics of link east.west:news:
           link=east.west:news,from=east,to=west,by=heartbeat,peer=east
-        There are no metrics of link west.east:news:shovel:back:
-          link=west.east:news:shovel:back,from=west,to=east,by=backlog,peer=east
+        There are no metrics of link west.east:news:
+          link=west.east:news,from=west,to=east,by=backlog,peer=east
       when: [4m]
   MessagesUnprotected:
     - fires: { warren_region_open: 1, undeclared: 100, bypassed: 20, left out: 5 }
@@ -349,7 +349,7 @@ alerts:
     - fires: &stopped
         { rabbitmq_shovel_dynamic 2 status=running: null, rabbitmq_shovel_dynamic 2 status=starting: 1 }
       # All that leads to a region that is gone is one alert.
-      quiet: { <<: *stopped, heard: 0, replica in: 60x20 60+15x400, shovel out: 60x20 60+15x400 }
+      quiet: { <<: *stopped, heard: 0, replica in: 60x20 60+15x400, notes out: 60x20 60+15x400 }
       says: { "Only 0 links of type shovel run, fewer than are declared": carrier=shovel }
       when: [45s]
     - fires: { rabbitmq_federation_links status=running: null }

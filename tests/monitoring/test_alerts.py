@@ -58,7 +58,7 @@ def test_region_in_dr_lost_fires_no_alert(tools):
     # The other region's in the place of east's, which has been silent for five minutes.
     east = {key: x for key, x in with_({}).items() if re.search('(from|source|peer)="', key)}
     north = {re.sub(r"\beast\b", "north", key): value for key, value in east.items()}
-    late = dict.fromkeys(("replica in", "shovel out"), "300+15x400")
+    late = dict.fromkeys(("replica in", "notes out"), "300+15x400")
     gone = with_({"heard": 0, "told": None, **late})
     nothing_fires(tools, west, {**gone, **north}, "20m")
 

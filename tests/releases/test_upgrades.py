@@ -19,6 +19,7 @@ from tests.releases.upgrades import IN_PLACE, STACKS, describe_upgrade, plan_upg
 from tests.support.paths import PROJECT
 from warren.components.settings.models.clouds import registry
 from warren.components.shared import stack_outputs as outputs
+from warren.errors import WarrenError
 from warren.plan import offline
 from warren.plan.comparison.description import PlaceholderHandler
 from warren.plan.sdk.program import run_program
@@ -43,7 +44,13 @@ PROGRAMS = sorted(file.parent for file in KEPT.glob("*/own-program/Pulumi.yaml")
 @pytest.mark.parametrize("file", FILES, ids=lambda file: f"{file.parts[-3]}-{file.stem}")
 def test_stack_files_of_kept_releases_are_accepted(file: Path) -> None:
     config = yaml.safe_load(file.read_text("utf-8"))["config"]
-    settings.validate_settings(Project(file.parent, "warren", "kept", config))
+    project = Project(file.parent, "warren", "kept", config)
+    if config.get("warren:links") and config["warren:dr"].keys() == {"primary", "standby"}:
+        # Links into a standby without a shape need the changelog's step.
+        with pytest.raises(WarrenError, match=r"write dr\.shape: none"):
+            settings.validate_settings(project)
+        config["warren:dr"]["shape"] = "none"
+    settings.validate_settings(project)
 
 
 @pytest.mark.parametrize("program", PROGRAMS, ids=lambda program: program.parent.name)

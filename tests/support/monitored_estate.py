@@ -1,5 +1,5 @@
-"""The estate whose rules are tried: two regions of three brokers with replicas of each other, a federation,
-a shovel, and a queue of each sort that a rule knows."""
+"""The estate whose rules are tried: two regions of three brokers with replicas of each other, a federation
+each way, and a queue of each sort that a rule knows."""
 
 import functools
 from dataclasses import replace
@@ -39,11 +39,7 @@ TOPOLOGY = {
     },
 }
 
-SHOVEL = {"kind": "shovel", "name": "back", "from": "west", "to": "east", "vhost": "news"} | {
-    "mode": "copy",
-    "source": {"exchange": "notes"},
-    "destination": {"queue": "readers"},
-}
+BACK = {"kind": "federation", "from": "west", "to": "east", "vhost": "news", "exchanges": "^notes$"}
 
 
 def regions(*names):
@@ -66,7 +62,7 @@ def settings():
             monitoring={"kind": "own", "thresholds": {"drill_age": "90d"}},
             backup={"to": {"volume": {"claim": "backups"}}, "definitions_only": ["lone"]},
             topology=TOPOLOGY,
-            links=[{**link, "exchanges": "^posts$"}, SHOVEL],
+            links=[{**link, "exchanges": "^posts$"}, BACK],
             dr={
                 "primary": "east",
                 "standby": ["west"],

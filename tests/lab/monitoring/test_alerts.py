@@ -99,9 +99,8 @@ class Watched(Roles):
             "queues": {"readers": {}},
             "bindings": [{"exchange": "posts", "queue": "readers", "routing_key": "#"}],
         }
-        config["warren:topology"]["users"] = {
-            role: {"role": role, "vhosts": list(vhosts)} for role in ("producer", "consumer")
-        }
+        for user in config["warren:topology"]["users"].values():
+            user["vhosts"] = list(vhosts)
         config["warren:dr"] |= {
             "exclude": [{"vhost": LINKED}],
         }

@@ -26,9 +26,9 @@ def test_benchmark_stack_is_valid(queues: int) -> None:
     values = {key.removeprefix("warren:"): value for key, value in config.items()}
     settings = parse(values, "dev")
     kinds = {link.kind: link for link in settings.links}
-    assert sorted(kinds) == ["copy", "federation"]
+    assert sorted(kinds) == ["federation"]
     vhost = settings.topology.vhosts["shop"]
-    assert sum(queue.type == "quorum" for queue in vhost.queues.values()) == 3 + queues
+    assert sum(queue.type == "quorum" for queue in vhost.queues.values()) == 2 + queues
 
 
 def test_cpu_throttled_region_is_named_as_the_bottleneck() -> None:

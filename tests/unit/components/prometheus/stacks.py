@@ -3,7 +3,7 @@
 import pulumi
 
 from tests.support.cloud_regions import region, values
-from tests.support.monitored_estate import SHOVEL, TOPOLOGY
+from tests.support.monitored_estate import BACK, TOPOLOGY
 from tests.support.recorder import record
 from warren.components.estate import Estate, EstateArgs, build_context
 from warren.components.settings import parse
@@ -26,7 +26,7 @@ def stack(broker=None, **monitoring):
     regions = {name: region("existing", context=name, broker=three) for name in ("east", "west")}
     more = {"monitoring": monitoring} if monitoring else {}
     dr = {"primary": "east", "standby": ["west"], "exclude": [{"vhost": "news"}]}
-    return parse(values(regions, topology=TOPOLOGY, dr=dr, links=[SHOVEL], **more))
+    return parse(values(regions, topology=TOPOLOGY, dr=dr, links=[BACK], **more))
 
 
 def registered(settings, secrets=None):

@@ -92,7 +92,7 @@ def test_only_declared_queues_and_those_of_links_are_kept() -> None:
     assert queues["params"]["queue"] == [UTF8_PATTERN]
     (keep,) = queues["metricRelabelings"]
     assert (keep["action"], keep["sourceLabels"]) == ("keep", ["vhost", "queue"])
-    kept = ["shop;work", "news;readers", "news;warren.tee.east.shovel:back"]
+    kept = ["shop;work", "news;readers", "news;federation: notes -> warren-test-east"]
     others = ["shop;amq.gen-1", "news;work", "shop;wor", "shop;works", ";"]
     assert [name for name in kept + others if re.fullmatch(keep["regex"], name)] == kept
 
