@@ -16,6 +16,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
+import pika
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -191,9 +192,14 @@ def _is_not_federated(stack: Watched) -> None:
     with LiveRegion(stack.outputs, "west", stack.directory).management() as management:
         (upstream,) = management.get(f"/api/parameters/federation-upstream/{LINKED}")
     stack.deletes("west", f"parameters/federation-upstream/{LINKED}/{upstream['name']}")
-    post = {"routing_key": "a", "payload": "news", "payload_encoding": "string", "properties": {}}
-    with LiveRegion(stack.outputs, "east", stack.directory).management() as management:
-        management.post(f"/api/exchanges/{LINKED}/posts/publish", post)
+    parameters = stack.parameters("east", "producer")
+    parameters.virtual_host = LINKED
+    with pika.BlockingConnection(parameters) as connection:
+        channel = connection.channel()
+        channel.confirm_delivery()
+        channel.basic_publish(
+            "posts", "a", b"news", pika.BasicProperties(timestamp=int(time.time()))
+        )
 
 
 def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> None:
