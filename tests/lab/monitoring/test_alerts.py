@@ -63,10 +63,11 @@ FIRED = {
 """What is told of the faults, by its name and the region that tells it: its severity."""
 
 ABSENT_SERIES = re.compile(
-    "warren[_:](synchronous|automatic|election|primary_stalled|voter|backup|replica_notice|client_queue_)"
+    "warren[_:](synchronous|automatic|election|primary_stalled|voter|backup|replica_notice|client_queue_"
+    "|link_backlog_abandoned|queue_dead_letters_waiting)"
 )
 """Series of features and events that this stack lacks: synchronous queues, voters, backups, clients'
-queues, and a region that goes back in time."""
+queues, a region that goes back in time, a removed link, and dead letters without a route."""
 
 
 class Watched(Roles):
@@ -92,7 +93,7 @@ class Watched(Roles):
         )
         vhosts = config["warren:topology"]["vhosts"]
         vhosts[VHOST]["exchanges"]["dead"] = {"type": "fanout"}
-        vhosts[VHOST]["queues"]["dead"] = {}
+        vhosts[VHOST]["queues"] |= {"dead": {}, "log": {"type": "stream"}}
         vhosts[VHOST]["queues"]["orders.work"]["dead_letter_exchange"] = "dead"
         vhosts[VHOST]["bindings"].append({"exchange": "dead", "queue": "dead", "routing_key": ""})
         vhosts[LINKED] = {
@@ -108,7 +109,14 @@ class Watched(Roles):
         ends = {"from": "east", "to": "west", "vhost": LINKED}
         config["warren:links"] = [
             {"kind": "federation", **ends, "exchanges": "^posts$"},
-            {"kind": "shovel", **ends, "name": "notes", "mode": "copy"}
+            {
+                "kind": "shovel",
+                **ends,
+                "from": "west",
+                "to": "east",
+                "name": "notes",
+                "mode": "copy",
+            }
             | {"source": {"exchange": "amq.topic"}, "destination": {"exchange": "amq.topic"}},
         ]
 
