@@ -31,7 +31,7 @@ def validate_end_of_copies(
     Args:
         documents: the deployed definitions, by the regions' names in the state.
     """
-    keepers = [name for name, document in documents.items() if _has_copies(document)]
+    keepers = [name for name, document in documents.items() if _list_sources(document)]
     if keepers and (obstacle := next(_list_obstacles(state, documents, keepers, dr), None)):
         yield (
             f"The stack has standby copies in {', '.join(keepers)}, which this release can't deliver, and "
@@ -39,8 +39,10 @@ def validate_end_of_copies(
         )
 
 
-def _has_copies(document: Mapping[str, Any]) -> bool:
-    return any(queue["name"].startswith("warren.copy.") for queue in document.get("queues", ()))
+def _list_sources(document: Mapping[str, Any]) -> set[str]:
+    """Returns the regions of which a region has copies, in streams `warren.copy.REGION.EXCHANGE`."""
+    names = (queue["name"] for queue in document.get("queues", ()))
+    return {name.split(".")[2] for name in names if name.startswith("warren.copy.")}
 
 
 def _list_obstacles(
@@ -49,6 +51,8 @@ def _list_obstacles(
     for name in keepers:
         if not has_replication(documents[name]):
             yield f"{name} has no replica"
+        for source in sorted(_list_sources(documents[name]) - {*dr.candidates}):
+            yield f"{name} would have no replica of {source}, which is neither primary nor standby"
         if not state.has_succeeded(ResourceKey((TOPOLOGY, JOB), f"{name}-topology")):
             yield f"the last update of {name} has not finished"
     deployed = list(documents.values())

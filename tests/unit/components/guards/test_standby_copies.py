@@ -18,15 +18,15 @@ SHOP = {
 }
 
 
-def write_program(dr, **more):
+def write_program(dr, names=("east", "west"), **more):
     return f"""
 mq.Estate(
     "shop",
     domain="mq.example.com",
-    providers={{name: provider(name) for name in ("east", "west")}},
+    providers={{name: provider(name) for name in {names}}},
     regions={{
-        name: {{"cloud": "existing", "advertise": {{"host": host}}}}
-        for name, host in (("east", "192.0.2.1"), ("west", "192.0.2.2"))
+        name: {{"cloud": "existing", "advertise": {{"host": f"192.0.2.{{number}}"}}}}
+        for number, name in enumerate({names}, 1)
     }},
     broker={{"service": {{"allowed_sources": SOURCES}}}},
     topology={{"vhosts": {{"shop": {SHOP}}}}},
@@ -81,6 +81,15 @@ def test_copies_do_not_end_before_the_update_that_added_the_replica_has_finished
     (job,) = (urn for urn in outputs if urn.endswith(":Job::shop-west-topology"))
     outputs[job]["status"] = {"failed": 1}
     assert_refused(outputs, ROLES, "the last update of shop-west has not finished")
+
+
+def test_copies_of_a_third_region_do_not_end_though_their_keeper_has_a_replica():
+    names = ("east", "west", "asia")
+    both = ROLES | {"shape": "active-passive", "replicate": "both"}
+    link = {"kind": "copy", "from": "asia", "to": "west", "vhost": "shop", "exchanges": "^orders$"}
+    before = update_by_baseline(Update(), write_program(both, names, links=[link]))
+    with pytest.raises(RefusedError, match="shop-west would have no replica of asia"):
+        Update(before.outputs).run(write_program(ROLES, names))
 
 
 def test_running_standby_without_a_replica_is_not_closed_unasked():
