@@ -49,7 +49,7 @@ def _refuse_incomplete_replicas(outputs: StackOutputs[str], project: Project) ->
     links = outputs.links
     for source, target in sorted({(link.from_, link.to) for link in links if link.kind == "copy"}):
         if is_replicated(links, source, target):
-            state = LiveRegion(outputs, target, project.directory).fetch_agent_state() or {}
+            state = LiveRegion(outputs, target, project.directory).require_agent_state()
             if has_unfinished_replay(state):
                 raise WarrenError(
                     f"{target} is still replaying standby copies, which the update would end.",

@@ -182,7 +182,7 @@ class Dr(Model):
             yield (
                 "fence",
                 "a standby is always fenced, since that decides whose queues count; remove this key, or "
-                "remove dr.standby",
+                "write dr.shape: none to go without a replica",
             )
         for key in ("replicate", "fence"):
             if getattr(self, key) and not self.replicates_queues:
