@@ -51,6 +51,15 @@ def test_the_stack_file_has_the_regions_as_given(regions, roles, tmp_path):
     assert config["warren:dr"] == roles
 
 
+def test_a_rabbitmq_that_cannot_replicate_gets_no_standby_and_the_reason(tmp_path):
+    given = (*EAST, "--region", "west=kind-west", *ALLOW, "--image", "rabbitmq:4.2-management")
+    code, text = run_command("init", *given, "--cwd", str(tmp_path))
+    assert code == 0, text
+    assert "west can't be a standby, which needs RabbitMQ 4.3" in text
+    config = yaml.safe_load((tmp_path / "Pulumi.dev.yaml").read_text("utf-8"))["config"]
+    assert config["warren:dr"] == {"primary": "east"}
+
+
 def test_files_that_exist_are_kept(tmp_path):
     (tmp_path / "__main__.py").write_text("mine\n", "utf-8")
     code, text = run_command("init", *EAST, *ALLOW, "--cwd", str(tmp_path))
