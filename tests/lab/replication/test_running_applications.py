@@ -82,10 +82,10 @@ def test_applications_go_on_after_a_switchover_and_a_failover(stack, tmp_path):
         plan = stack.run("switchover", "--to", "west", "--dry-run", "--json")
         return json.loads(plan)["client_losses"]
 
-    assert poll_until(read_losses) == ["1 retained MQTT messages, which stay in east"]
+    assert read_losses() == []
     with run_mqtt_js(stack, tmp_path / "mqtt") as count_events:
         poll_until(lambda: count_events("connected") == 1)
-        assert "not carried over: 1 retained" in stack.switch_over("west")["summary"]
+        stack.switch_over("west")
         poll_until(lambda: count_events("trying") >= 3)
 
         assert log.resume(west) == bodies[1000:]

@@ -49,7 +49,7 @@ def describe_inventories(
 
 
 def describe_client_losses(serving: Sequence[str], states: States) -> Iterator[str]:
-    """Yields what `status` says of retained messages, and of streams whose readers could lose their place."""
+    """Yields what `status` says of streams whose readers could lose their place."""
     for source in serving:
         for standby in inventories.list_standbys(states.get(source)):
             losses = list_client_losses(source, standby, states, is_active_active=len(serving) > 1)

@@ -1,7 +1,6 @@
 """What the brokers keep for clients, and a promotion would not carry. Pure functions.
 
-That is MQTT's retained messages, the order of a hash ring, and the place of a stream's readers where the
-plugin can't keep it.
+That is the order of a hash ring, and the place of a stream's readers where the plugin can't keep it.
 """
 
 from __future__ import annotations
@@ -14,7 +13,7 @@ from warren.project.listing import join_first
 from warren.project.printable import escape_controls
 from warren.recover.detection.agent_reports import States
 from warren.recover.detection.streams import LIMITS_PAGE, describe_trimmed
-from warren.recover.detection.unprotected import SHOWN, Inventory, find_inventory
+from warren.recover.detection.unprotected import SHOWN
 
 READERS_PAGE = "docs/replication.md#streams-whose-offsets-differ"
 
@@ -23,7 +22,7 @@ def list_client_losses(
     source: str, target: str, states: States, *, is_active_active: bool = False
 ) -> list[str]:
     """Returns what clients may lose if `target` takes the traffic of `source`. None of it blocks that."""
-    losses = describe_retained(find_inventory(source, target, states), source)
+    losses: list[str] = []
     reports = {name: _read_replication(states.get(name)) for name in (source, target)}
     if rings := reports[target].get("replicas", {}).get(source, {}).get("rings"):
         losses.append(
@@ -45,13 +44,6 @@ def list_client_losses(
             for text in describe_trimmed(source, target, states)
         ]
     return losses
-
-
-def describe_retained(inventory: Inventory | None, source: str) -> list[str]:
-    """Describes a region's retained messages, if it has any."""
-    if inventory is None or not inventory.retained:
-        return []
-    return [f"{inventory.retained} retained MQTT messages, which stay in {source}"]
 
 
 def _read_replication(state: JsonMapping | None) -> JsonMapping:

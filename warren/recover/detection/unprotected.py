@@ -75,13 +75,11 @@ class Inventory:
         at: when it was counted, in milliseconds since 1970 by that region's clock.
         age_seconds: of the count; for a standby's copy of it, at that region's last heartbeat.
         queues: those that are not carried wholly, also empty ones.
-        retained: MQTT's retained messages, which are in no queue and block nothing.
     """
 
     at: int
     age_seconds: float
     queues: Sequence[UnprotectedQueue]
-    retained: int = 0
 
     @property
     def nonempty_queues(self) -> list[UnprotectedQueue]:
@@ -141,7 +139,6 @@ def _parse_inventory(summary: JsonMapping | None, now: int | None) -> Inventory 
             UnprotectedQueue(name, row["reason"], row["messages"], row["unexamined"])
             for name, row in rows
         ],
-        summary.get("retained", 0),
     )
 
 

@@ -15,7 +15,6 @@ from warren.clients.stack.region import LiveRegion
 from warren.errors import WarrenError
 from warren.project.progress import Progress
 from warren.project.suggestions import suggest_command
-from warren.recover.detection.clients import describe_retained
 from warren.recover.detection.unprotected import UnprotectedQueue
 from warren.recover.journal.entry import Entry
 from warren.recover.journal.journal import create_entry, read_merged_entries
@@ -182,7 +181,6 @@ class SwitchoverProcedure(Promotion[SwitchoverResult]):
         stranded = None if inventory is None else inventory.nonempty_queues
         clauses = [
             *self._repeats,
-            *(f"not carried over: {text}" for text in describe_retained(inventory, self.source)),
             f"{self.to} is primary since {self._serving_since}",
         ]
         summary = summarize_restore(

@@ -9,7 +9,6 @@ from typing import Any
 from warren.components.settings import Settings
 from warren.components.settings.errors import escape_control_characters
 from warren.components.settings.load import find_settings_errors
-from warren.components.settings.models.broker.broker import enabled_protocols
 from warren.components.settings.models.fence import MIN_FENCING_SERIES
 from warren.components.settings.models.links.base import PRIMARY
 from warren.components.settings.rules.protection import (
@@ -27,8 +26,6 @@ from warren.components.shared.document_compression import (
 )
 from warren.errors import WarrenError
 from warren.setup.importing.notes import Notes
-
-_RETAINED = "retained MQTT messages, which stay on the broker that got them: publish them again"
 
 _CLASSIC = (
     "classic queues that applications declare as exclusive or auto-delete (docs/replication.md)"
@@ -114,8 +111,6 @@ def describe_protection(settings: Settings, verdict: Protection, obstacles: Sequ
     sentences.append("durable queues and streams that applications declare")
     lines += [f"  {_format_sentence(text)}" for text in sentences]
     sentences = [*(gap.describe() for gap in verdict.gaps), _CLASSIC]
-    if any(item.plugin == "rabbitmq_mqtt" for item in enabled_protocols(settings.broker)):
-        sentences.append(_RETAINED)
     lines += ["What it would not:", *(f"  {_format_sentence(text)}" for text in sentences)]
     return "\n".join([*lines, ""])
 

@@ -12,9 +12,8 @@
 
 -type broker() :: warren_agent_broker:broker().
 -type queue() :: warren_agent_config:queue().
-%% By standby. retained: MQTT's retained messages, which are in no queue.
--type inventory() :: #{binary() => #{at := integer(), rows := [warren_agent_inventory_summary:row()],
-                                     retained := non_neg_integer()}}.
+%% By standby.
+-type inventory() :: #{binary() => #{at := integer(), rows := [warren_agent_inventory_summary:row()]}}.
 -type described() :: #{queue() => {warren_agent_coverage:kind(), Server :: term()}}.
 -type state() :: #{queues := described(), described := integer()}.
 
@@ -46,9 +45,8 @@ current() -> warren_agent_cache:get({inventory, own}, #{}).
 %% Returns a summary for each standby, which names at most MaxNamed queues.
 -spec summaries(non_neg_integer()) -> #{binary() => warren_agent_inventory_summary:summary()}.
 summaries(MaxNamed) ->
-    #{Standby => warren_agent_inventory_summary:add_retained(
-                   Counted, warren_agent_inventory_summary:summarize(At, Rows, MaxNamed))
-      || Standby := #{at := At, rows := Rows} = Counted <- current()}.
+    #{Standby => warren_agent_inventory_summary:summarize(At, Rows, MaxNamed)
+      || Standby := #{at := At, rows := Rows} <- current()}.
 
 %% Returns each other region's last summary of what a failover to this one would not carry.
 -spec received_summaries() -> #{binary() => warren_agent_inventory_summary:summary()}.
@@ -85,10 +83,8 @@ take_inventory(Broker, Standbys, Now, #{queues := Cached} = State) ->
     case list_queues(Broker, Cached) of
         {ok, Queues} ->
             Depths = read_depths(Broker),
-            Retained = warren_agent_retained:count(Broker, maps:get(running, warren_agent_node:status())),
             warren_agent_cache:put({inventory, own},
-                                   #{Standby => #{at => Now, retained => Retained,
-                                                  rows => list_unprotected(Standby, Queues, Depths)}
+                                   #{Standby => #{at => Now, rows => list_unprotected(Standby, Queues, Depths)}
                                      || Standby <- Standbys}),
             State#{queues := Queues};
         {error, Reason} ->

@@ -1,16 +1,15 @@
 %% What a failover to one standby would not carry, bounded for a page or a message to that standby. Pure.
 -module(warren_agent_inventory_summary).
 
--export([summarize/3, add_retained/2, decode/1, totals_by_reason/1]).
+-export([summarize/3, decode/1, totals_by_reason/1]).
 
 -export_type([row/0, summary/0]).
 
 %% messages: that would not be carried; unexamined: null if the queue does not tell their number; else 0.
 -type row() :: #{vhost := binary(), queue := binary(), reason := warren_agent_coverage:reason(),
                  messages := non_neg_integer(), unexamined := non_neg_integer() | null}.
-%% at: when the oldest count was taken; more: sums of the queues that are not named; retained: MQTT's
-%% retained messages, if there are any.
--type summary() :: #{at := integer(), queues := [map()], more := [map()], retained => pos_integer()}.
+%% at: when the oldest count was taken; more: sums of the queues that are not named.
+-type summary() :: #{at := integer(), queues := [map()], more := [map()]}.
 
 %% Rows that are accepted from another region, and bytes of a name.
 -define(ROWS, 100).
@@ -26,10 +25,6 @@ summarize(At, Rows, MaxNamed) ->
       more => [#{reason => Reason, queues => length(Group), messages => sum_column(messages, Group),
                  unexamined => sum_column(unexamined, Group)}
                || {Reason, _} := Group <- maps:iterator(Groups, ordered)]}.
-
--spec add_retained(map(), summary()) -> summary().
-add_retained(#{retained := Count}, Summary) when is_integer(Count), Count > 0 -> Summary#{retained => Count};
-add_retained(_, Summary) -> Summary.
 
 %% Another region would drop the whole summary for one name that is too long.
 -spec fit_names(row()) -> row().
@@ -62,12 +57,11 @@ totals_by_reason(Rows) ->
 
 %% A summary that another region sent. Reasons stay text: a later release may have more.
 -spec decode(term()) -> {ok, summary()} | error.
-decode(#{<<"at">> := At, <<"queues">> := Queues, <<"more">> := More} = Sent)
+decode(#{<<"at">> := At, <<"queues">> := Queues, <<"more">> := More})
   when is_integer(At), length(Queues) =< ?ROWS, length(More) =< ?ROWS ->
     try
-        {ok, add_retained(#{retained => maps:get(<<"retained">>, Sent, 0)},
-                          #{at => At, queues => [decode_row([vhost, queue], Row) || Row <- Queues],
-                            more => [decode_row([queues], Row) || Row <- More]})}
+        {ok, #{at => At, queues => [decode_row([vhost, queue], Row) || Row <- Queues],
+               more => [decode_row([queues], Row) || Row <- More]}}
     catch
         error:_ -> error
     end;

@@ -102,14 +102,10 @@ render_state(#{node := Node, name := Name, links := Links, queues := Queues, las
                       || #{milliseconds := Lag} = Link <- Links],
             queues => [convert_age(Queue) || Queue <- Queues],
             clocks => #{Peer => Ahead / 1000 || Peer := Ahead <- Clocks},
-            inventory => #{Standby => describe_inventory(Counted) || Standby := Counted <- Inventory},
+            inventory => #{Standby => warren_agent_inventory_summary:summarize(CountedAt, Rows, ?MAX_NAMED)
+                           || Standby := #{at := CountedAt, rows := Rows} <- Inventory},
             role => describe_role(Fence),
             fence_failure => if Failure =:= none -> null; true -> Failure end}).
-
--spec describe_inventory(map()) -> map().
-describe_inventory(#{at := At, rows := Rows} = Counted) ->
-    Summary = warren_agent_inventory_summary:summarize(At, Rows, ?MAX_NAMED),
-    warren_agent_inventory_summary:add_retained(Counted, Summary).
 
 %% The role as on the pages; `null` without fencing, or if it is unknown. `why` is for people only.
 %% declared_epoch: as of the stack's last `up`.

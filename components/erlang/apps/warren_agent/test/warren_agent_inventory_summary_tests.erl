@@ -31,9 +31,3 @@ a_malformed_summary_is_refused_test_() ->
                    warren_agent_inventory_summary:decode(sent(#{at => 5, queues => Queues, more => []})))
      || Queues <- [null, [1], [Row#{messages := -1}], [Row#{queue := 5}], [maps:remove(reason, Row)],
                    [Row#{queue := binary:copy(<<"a">>, 256)}], lists:duplicate(101, Row)]].
-
-retained_messages_reach_the_standby_test() ->
-    Summary = warren_agent_inventory_summary:add_retained(#{retained => 3},
-                                                          warren_agent_inventory_summary:summarize(5, [], 1)),
-    ?assertMatch({ok, #{retained := 3}},
-                 warren_agent_inventory_summary:decode(json:decode(iolist_to_binary(json:encode(Summary))))).

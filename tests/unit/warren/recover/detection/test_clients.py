@@ -5,23 +5,13 @@ from pathlib import Path
 import pytest
 
 from tests.unit.warren.recover.estate import KNOWN
-from tests.unit.warren.recover.places import Place, answering
-from warren.observe.status.unprotected import describe_client_losses
+from tests.unit.warren.recover.places import answering
 from warren.recover.detection.clients import list_client_losses
 from warren.recover.promotion.failover import Failover
 from warren.recover.promotion.switchover import Switchover
 from warren.recover.promotion.text import format_failover_plan, format_switchover_plan
 
-INVENTORY = {"at": 100_000, "queues": [], "more": [], "retained": 12}
-RETAINED = "12 retained MQTT messages, which stay in east"
 MISMATCHED = {"count": 9, "mismatches": [{"stream": "shop/log", "offset": 1509}], "mismatched": 3}
-
-
-class Retaining(Place):
-    @property
-    def state(self):
-        counted = {"inventory": {"west": INVENTORY}, "inventories": {"east": INVENTORY}}
-        return super().state | counted
 
 
 def build_states(east, west):
@@ -30,18 +20,6 @@ def build_states(east, west):
         name: {"replication": {"replicas": {"other": {}}} | ({"streams": one} if one else {})}
         for name, one in reports.items()
     }
-
-
-def test_dry_runs_and_status_name_retained_messages(monkeypatch):
-    places = answering(monkeypatch, "east", "west", make=Retaining)
-    switchover = Switchover(KNOWN, "west", Path())
-    preflight = switchover.run_preflight()
-    text = format_switchover_plan(switchover.plan(preflight, force=False))
-    assert (RETAINED in text, "Lost: nothing" in text, preflight.reasons) == (True, False, [])
-    failover = Failover(KNOWN, "west", "east", Path())
-    assert RETAINED in format_failover_plan(failover.plan(failover.run_preflight(), order=False))
-    [note] = describe_client_losses(["east"], {name: one.state for name, one in places.items()})
-    assert note.startswith(f"a promotion of west would not carry {RETAINED}")
 
 
 def test_dry_runs_name_an_applications_hash_ring(monkeypatch):

@@ -1,8 +1,8 @@
-"""Sessions of MQTT clients stay out of the stack, and the report says what a failover loses."""
+"""Sessions of MQTT clients stay out of the stack."""
 
 import pytest
 
-from tests.unit.warren.setup.importing.brought_files import VALUES, Import
+from tests.unit.warren.setup.importing.brought_files import Import
 from tests.unit.warren.setup.importing.conversion import converted
 
 
@@ -19,9 +19,3 @@ def test_only_the_plugins_own_queues_are_left_out():
     names = ("mqtt-subscription-aqos0", "mqtt-will-a", "mqtt-subscription-audit")
     settings, _ = converted(queues=[{"name": name} for name in names])
     assert [*settings.topology.vhosts["/"].queues] == ["mqtt-subscription-audit"]
-
-
-@pytest.mark.parametrize("plugin", ["rabbitmq_mqtt", "rabbitmq_web_mqtt", "rabbitmq_stomp"])
-def test_retained_messages_are_named_as_unprotected(write, plugin):
-    missed = Import(write({**VALUES, "extraPlugins": plugin})).protection.partition("would not:")[2]
-    assert ("Retained MQTT messages" in missed) == ("mqtt" in plugin)
