@@ -257,17 +257,3 @@ def test_stream_gets_its_new_arguments_although_its_messages_came_first(pair, ea
         standby.evaluate("suspender ! resume")
     wait_for_value(read_arguments, {"x-queue-type": "stream", "x-max-age": "7D"})
     wait_for_value(lambda: standby.read_stream("events"), [b"new"])
-
-
-def test_standby_names_the_hash_rings_that_an_application_has_bound(pair):
-    primary, standby = pair.primary, pair.standby
-    primary.declare("shard.b", "shard.a")
-    with primary.channel() as channel:
-        for name, kind in (("shards", "x-consistent-hash"), ("all.shards", "fanout")):
-            channel.exchange_declare(name, kind, durable=True)
-            for queue in ("shard.b", "shard.a"):
-                channel.queue_bind(queue, name, "1")
-        wait_for_value(lambda: standby.replica(primary).get("rings"), ["//shards"])
-        channel.exchange_delete("shards")
-        channel.exchange_delete("all.shards")
-    wait_for_value(lambda: standby.replica(primary)["rings"], [])

@@ -1,6 +1,6 @@
 """What the brokers keep for clients, and a promotion would not carry. Pure functions.
 
-That is the order of a hash ring, and the place of a stream's readers where the plugin can't keep it.
+That is the place of a stream's readers where the plugin can't keep it.
 """
 
 from __future__ import annotations
@@ -9,7 +9,6 @@ from collections.abc import Iterator, Sequence
 from typing import cast
 
 from warren.components.shared.json_types import JsonMapping
-from warren.project.listing import join_first
 from warren.project.printable import escape_controls
 from warren.recover.detection.agent_reports import States
 from warren.recover.detection.streams import LIMITS_PAGE, describe_trimmed
@@ -24,11 +23,6 @@ def list_client_losses(
     """Returns what clients may lose if `target` takes the traffic of `source`. None of it blocks that."""
     losses: list[str] = []
     reports = {name: _read_replication(states.get(name)) for name in (source, target)}
-    if rings := reports[target].get("replicas", {}).get(source, {}).get("rings"):
-        losses.append(
-            f"the queue of each routing key of these consistent-hash exchanges, which {target} may have "
-            f"bound in another order: {join_first(map(escape_controls, rings))}"
-        )
     streams = max(_read_streams(report).get("count", 0) for report in reports.values())
     if streams and is_active_active:
         losses.append(

@@ -155,7 +155,7 @@ describe_replica(Replica, Heard, Now) ->
              end,
     Defaults = #{messages => 0, orphaned => 0, restored => 0, waiting => null, unreadable => [],
                  errors => #{}, paused => false, blocked => 0, dropped => 0, notices => [],
-                 outdated => false, rings => []},
+                 outdated => false},
     (maps:merge(Defaults, maps:with(maps:keys(Defaults), Replica)))
         #{complete_until => case has_been_complete(Replica) of
                                 true -> maps:get(complete_until, Replica);

@@ -127,10 +127,6 @@ a_region_is_held_only_while_the_requested_restore_runs_test() ->
     ?assertNot(warren_agent_handover:is_held_for_restore(3, Request, none)),
     ?assertNot(warren_agent_handover:is_held_for_restore(2, #{epoch => 2}, none)).
 
-a_replica_names_the_hash_rings_that_the_plugin_reports_test() ->
-    ?assertMatch(#{rings := [<<"v/x">>]},
-                 warren_agent_handover:describe_replica(replica(#{rings => [<<"v/x">>]}), none, 0)).
-
 the_lag_does_not_grow_once_a_region_is_silent_test() ->
     ?assertMatch(#{behind_seconds := 0.5, repeat_seconds := 1.0, silent_seconds := +0.0},
                  warren_agent_handover:describe_replica(replica(#{}), none, 1_000_000)),

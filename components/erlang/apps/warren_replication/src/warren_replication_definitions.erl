@@ -101,9 +101,10 @@ list_objects(Config) ->
 list_present() ->
     Queues = list_queues(),
     Users = [{[<<"users">>, Name], User} || Name := User <- warren_replication_users:list(#{})],
-    #{Key => normalize(Key, Value)
-      || {Key, Value} <- list_vhosts() ++ Users ++ list_permissions() ++ list_parameters() ++ list_exchanges()
-             ++ maps:to_list(Queues) ++ list_bindings(Queues)}.
+    Objects = #{Key => normalize(Key, Value)
+                || {Key, Value} <- list_vhosts() ++ Users ++ list_permissions() ++ list_parameters()
+                       ++ list_exchanges() ++ maps:to_list(Queues) ++ list_bindings(Queues)},
+    maps:merge(Objects, warren_replication_rings:list(Objects)).
 
 -spec select_followed(objects(), declared(), config()) -> objects().
 select_followed(Present, Declared, Config) ->

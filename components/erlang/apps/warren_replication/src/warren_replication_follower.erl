@@ -25,7 +25,8 @@
 %% What an object needs comes before it.
 -define(ORDER,
         [<<"vhosts">>, <<"deletion-protection">>, <<"users">>, <<"permissions">>, <<"topic-permissions">>,
-         <<"policies">>, <<"parameters">>, <<"exchanges">>, <<"queues">>, <<"bindings">>, <<"owners">>]).
+         <<"policies">>, <<"parameters">>, <<"exchanges">>, <<"queues">>, <<"bindings">>, <<"rings">>,
+         <<"owners">>]).
 
 -spec run(binary(), config()) -> no_return().
 run(Source, Config) -> run(Source, Config, {none, warren_replication_metadata:new(), infinity}).
@@ -127,25 +128,12 @@ carry_out(Source, {Mode, Objects, Deleted}, Config) ->
     Took = now_ms() - Began,
     Failures = [{element(2, Change), Reason}
                 || Change <- Changes, {error, Reason} <- [warren_replication_objects:change(Change)]],
-    warren_replication_status:update({replica, Source}, #{rings => list_rings(Wanted)}),
     Gone = Deleted -- [Key || {Key, _} <- Failures],
     _ = Gone =:= [] orelse warren_replication_store:command({forget_deleted, Source, Gone}),
     report_failures(Source, Uncopied ++ [Failure || {Key, Reason} = Failure <- Failures,
                                                     not is_emptying(Key, Reason, Deleted)]),
     _ = Mode =:= follow andalso timer:sleep(min(?LONGEST_PAUSE, ?PAUSE * Took)),
     case Uncopied ++ Failures of [] -> infinity; _ -> now_ms() + ?RETRY_AFTER end.
-
-%% Returns the consistent-hash exchanges with an application's binding among several. A ring shares out keys
-%% by the order in which it was bound, and the definitions do not have that order.
--spec list_rings(objects()) -> [binary()].
-list_rings(Objects) ->
-    Bindings = [{{Vhost, Name}, Value} || [<<"bindings">>, Vhost, Name | _] := Value <- Objects],
-    ByExchange = maps:groups_from_list(fun({Exchange, _}) -> Exchange end, fun({_, Value}) -> Value end,
-                                       Bindings),
-    lists:sort([warren_replication_reasons:describe({text, [Vhost, "/", Name]})
-                || {Vhost, Name} := [_, _ | _] = Values <- ByExchange, lists:usort(Values) =/= [declared],
-                   {ok, Exchange} <- [rabbit_exchange:lookup(rabbit_misc:r(Vhost, exchange, Name))],
-                   rabbit_exchange:info(Exchange, [type]) =:= [{type, 'x-consistent-hash'}]]).
 
 %% What a closed region's queues hold goes to the primary, and they can be deleted then.
 -spec is_emptying(key(), term(), [key()]) -> boolean().

@@ -84,6 +84,7 @@ create([<<"exchanges">>, Vhost, Name], #{type := Type, durable := Durable, auto_
 create([<<"queues">>, Vhost, Name], Arguments) ->
     rabbit_vhost:exists(Vhost) orelse exit(no_such_vhost),
     rabbit_amqqueue:declare(rabbit_misc:r(Vhost, queue, Name), true, false, Arguments, none, ?ACTOR);
+create([<<"rings">>, Vhost, Name], Places) -> warren_replication_rings:arrange(Vhost, Name, Places);
 create([<<"bindings">> | _] = Key, _) -> rabbit_binding:add(to_binding(Key), ?ACTOR).
 
 %% RabbitMQ makes an atom of each tag, and a broker ends when it has too many.
@@ -117,6 +118,8 @@ delete([<<"queues">>, Vhost, Name]) ->
         true -> rabbit_amqqueue:delete(Record, false, false, ?ACTOR);
         false -> {error, holds_messages}
     end;
+%% A ring ends with its exchange.
+delete([<<"rings">>, _, _]) -> ok;
 delete([<<"bindings">> | _] = Key) ->
     {binding, Source, _, Destination, _} = Binding = to_binding(Key),
     Result = rabbit_binding:remove(Binding, ?ACTOR),

@@ -1,15 +1,8 @@
 """What clients may lose is named with its count, and blocks nothing."""
 
-from pathlib import Path
-
 import pytest
 
-from tests.unit.warren.recover.estate import KNOWN
-from tests.unit.warren.recover.places import answering
 from warren.recover.detection.clients import list_client_losses
-from warren.recover.promotion.failover import Failover
-from warren.recover.promotion.switchover import Switchover
-from warren.recover.promotion.text import format_failover_plan, format_switchover_plan
 
 MISMATCHED = {"count": 9, "mismatches": [{"stream": "shop/log", "offset": 1509}], "mismatched": 3}
 
@@ -20,21 +13,6 @@ def build_states(east, west):
         name: {"replication": {"replicas": {"other": {}}} | ({"streams": one} if one else {})}
         for name, one in reports.items()
     }
-
-
-def test_dry_runs_name_an_applications_hash_ring(monkeypatch):
-    places = answering(monkeypatch, "east", "west")
-    places["west"].replica["rings"] = ["shop/shards"]
-    switchover, failover = (
-        Switchover(KNOWN, "west", Path()),
-        Failover(KNOWN, "west", "east", Path()),
-    )
-    preflight = switchover.run_preflight()
-    text = format_switchover_plan(switchover.plan(preflight))
-    assert ("shop/shards" in text, "Lost: nothing" in text, preflight.reasons) == (True, False, [])
-    assert "shop/shards" in format_failover_plan(
-        failover.plan(failover.run_preflight(), order=False)
-    )
 
 
 def test_streams_with_equal_offsets_are_not_named():
