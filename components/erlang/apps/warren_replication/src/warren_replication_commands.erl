@@ -2,7 +2,7 @@
 -module(warren_replication_commands).
 
 -export([make_enqueue/2, read_message/1, make_checkout/3, make_removal/1, make_settle/2, make_retry/0,
-         settle_dead_letters/3]).
+         make_purge/0, settle_dead_letters/3]).
 
 -type consumer() :: {Tag :: binary(), pid()}.
 
@@ -30,6 +30,9 @@ make_settle(Key, Ids) -> rabbit_fifo:make_settle(Key, Ids).
 %% Makes all delayed messages ready.
 -spec make_retry() -> tuple().
 make_retry() -> rabbit_fifo:make_delayed({retry, all}).
+
+-spec make_purge() -> tuple().
+make_purge() -> rabbit_fifo:make_purge().
 
 %% Settles dead letters by a function that sends a command. Their worker is replaced, since it would forward
 %% the copies that it has.

@@ -28,6 +28,7 @@ init([]) ->
     _ = process_flag(trap_exit, true),
     warren_replication_status:new(),
     warren_replication_renewals:new(),
+    warren_replication_discards:new(),
     self() ! tick,
     {ok, #{running => #{}, failed => #{}}}.
 
@@ -36,6 +37,7 @@ init([]) ->
 list_workers(none, _) -> [];
 list_workers(Config, false) ->
     [{{members, none}, {warren_replication_members, run, []}},
+     {{tracer, none}, {warren_replication_tracer, run, []}},
      {{order, none}, {warren_replication_order, run, [Config]}},
      {{priorities, none}, {warren_replication_priorities, run, []}}
      | [{{refusal, none}, {warren_replication_refusal, run, [Config]}} || #{synchronous := #{}} <- [Config]]];

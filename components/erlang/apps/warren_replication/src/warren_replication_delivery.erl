@@ -32,7 +32,30 @@ run_step({Source, Id} = Key, #{count := 0, lost_after := Same} = Stream, _, _) -
     write({returned, Key});
 run_step(Key, #{count := 0}, _, _) -> take(Key, all, 0);
 run_step(_, _, [], _) -> ok;
-run_step({_, <<"stream-", _/binary>>} = Key, Stream, Batches, Config) ->
+run_step(Key, Queue, Batches, Config) ->
+    Step = fun(Until) ->
+                   case find_last_discarded(Until, Batches) of
+                       none -> restore_batches(Key, Queue, Batches, Config);
+                       Last when is_map_key(aside, Queue) -> write({drop, Key, [{0, Last}]});
+                       Last -> take(Key, Last, 0)
+                   end
+           end,
+    warren_replication_discards:run_step(Key, Queue, Step).
+
+%% Discarded messages are taken like restored ones, so that their region releases them too.
+-spec find_last_discarded(Until :: none | integer(), [warren_replication_batches:batch()]) -> none | index().
+find_last_discarded(none, _) -> none;
+find_last_discarded(Until, Batches) ->
+    case lists:takewhile(fun({_, Time, _}) -> Time =< Until end,
+                         warren_replication_store:read_messages(Batches)) of
+        [] -> none;
+        Discarded -> element(1, lists:last(Discarded))
+    end.
+
+-spec restore_batches(key(), map(), [warren_replication_batches:batch()],
+                      warren_replication_config:config()) ->
+          ok.
+restore_batches({_, <<"stream-", _/binary>>} = Key, Stream, Batches, Config) ->
     Encoded = warren_replication_store:read_messages(Batches),
     case warren_replication_messages:decode(Encoded) of
         {Messages, []} ->
@@ -41,7 +64,7 @@ run_step({_, <<"stream-", _/binary>>} = Key, Stream, Batches, Config) ->
         {_, Failed} when not is_map_key(aside, Stream) -> quarantine_undecodable(Key, Failed);
         _ -> exit({blocked, undecodable, find_next(Key, Encoded), ?UNDECODABLE})
     end;
-run_step(Key, #{aside := Reason} = Queue, Batches, Config) ->
+restore_batches(Key, #{aside := Reason} = Queue, Batches, Config) ->
     Encoded = warren_replication_store:read_messages(Batches),
     {Messages, _} = warren_replication_messages:decode(Encoded),
     {Done, Pause} = case Reason of
@@ -54,7 +77,7 @@ run_step(Key, #{aside := Reason} = Queue, Batches, Config) ->
     Why = case Pause of ?UNDECODABLE -> undecodable; ?DEAD_LETTERS -> no_dead_letter_route end,
     length(Done) =:= length(Encoded) orelse exit({blocked, Why, find_next(Key, Encoded), Pause}),
     ok;
-run_step(Key, Queue, Batches, Config) ->
+restore_batches(Key, Queue, Batches, Config) ->
     Record = ensure_queue(Key, Queue, Config),
     case maps:to_list(maps:remove(undecodable, maps:get(marks, Queue, #{}))) of
         [{Reason, Indexes} | _] ->

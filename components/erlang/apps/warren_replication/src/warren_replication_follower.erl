@@ -123,12 +123,17 @@ carry_out(Source, {Mode, Objects, Deleted}, Config) ->
                end,
     Began = now_ms(),
     #{} = Own = warren_replication_definitions:list_objects(Config),
-    Wanted = select_objects(Objects, Config),
+    Wanted = select_objects(case Mode of
+                                follow -> Objects;
+                                adopt -> warren_replication_inheritance:omit_compared(Source, Objects)
+                            end, Config),
     Changes = plan_changes(Mode, Wanted, Deleted, select_objects(Own, Config)),
     Took = now_ms() - Began,
     Failures = [{element(2, Change), Reason}
                 || Change <- Changes, {error, Reason} <- [warren_replication_objects:change(Change)]],
-    Gone = Deleted -- [Key || {Key, _} <- Failures],
+    Failed = [Key || {Key, _} <- Failures],
+    warren_replication_inheritance:record_comparison(Source, maps:keys(Objects) -- Failed),
+    Gone = Deleted -- Failed,
     _ = Gone =:= [] orelse warren_replication_store:command({forget_deleted, Source, Gone}),
     report_failures(Source, Uncopied ++ [Failure || {Key, Reason} = Failure <- Failures,
                                                     not is_emptying(Key, Reason, Deleted)]),

@@ -51,6 +51,7 @@ list_dynamic_calls() ->
     [{rabbit_fifo, Function, Arity}
      || {Function, Arity} <- [{get_checked_out, 4}, {live_indexes, 1}, {overview, 1}, {query_consumers, 1},
                               {query_stat, 1}, {tick, 2}]]
+        ++ warren_replication_tracer:list_traced()
         ++ [{rabbit_amqqueue, stat, 1}, {rabbit_federation_status, status, 0},
             {rabbit_cowboy_middleware, execute, 2}, {cowboy_router, execute, 2}, {cowboy_handler, execute, 2},
             {rabbit_mgmt_wm_global_parameter, init, 2}, {rabbit_sup, start_restartable_child, 1},

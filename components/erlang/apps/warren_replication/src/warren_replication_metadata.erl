@@ -5,7 +5,7 @@
 -module(warren_replication_metadata).
 
 -export([new/0, detect_change/1, catch_up/1, list_queues/0, list_queues/1, delete_parameter/3,
-         find_leader_node/0]).
+         find_leader_node/0, read_own/1, write_own/2, delete_own/1]).
 
 -export_type([position/0]).
 
@@ -74,6 +74,22 @@ list_queues(Vhost) -> rabbit_db_queue:get_all(Vhost).
 %% Deletes a runtime parameter without telling the plugin that it belongs to.
 -spec delete_parameter(binary(), binary(), binary()) -> ok.
 delete_parameter(Vhost, Component, Name) -> rabbit_db_rtparams:delete(Vhost, Component, Name).
+
+%% The plugin has a branch of its own, which RabbitMQ ignores and no export of definitions has.
+-spec read_own([atom() | binary()]) -> none | term().
+read_own(Path) ->
+    case rabbit_khepri:get([warren_replication | Path]) of
+        {ok, undefined} -> none;
+        {ok, Value} -> Value;
+        {error, {khepri, node_not_found, _}} -> none
+    end.
+
+-spec write_own([atom() | binary()], term()) -> ok.
+write_own(Path, Value) -> ok = rabbit_khepri:put([warren_replication | Path], Value).
+
+%% Also deletes all below the path.
+-spec delete_own([atom() | binary()]) -> ok.
+delete_own(Path) -> ok = rabbit_khepri:delete([warren_replication | Path]).
 
 %% Returns this broker while it knows no leader.
 -spec find_leader_node() -> node().

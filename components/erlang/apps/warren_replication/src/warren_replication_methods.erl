@@ -70,7 +70,14 @@ change_method(#'queue.delete'{queue = Name, if_unused = IfUnused, if_empty = IfE
                 throw({refuse, precondition_failed, "~ts in use", Record});
             #{ready := Ready} when IfEmpty, Ready > 0 ->
                 throw({refuse, precondition_failed, "~ts not empty", Record});
-            #{} -> Method#'queue.delete'{if_unused = false, if_empty = false}
+            #{} when IfEmpty ->
+                {resource, _, _, Own} = amqqueue:get_name(Record),
+                has_unrestored(Vhost, Own)
+                    andalso throw({refuse, precondition_failed, "~ts not empty", Record}),
+                %% A lost region may have messages of which the application knows nothing.
+                warren_replication_tracer:spare([Vhost, Own]),
+                Method#'queue.delete'{if_unused = false, if_empty = false};
+            #{} -> Method#'queue.delete'{if_unused = false}
         end
     else
         _ -> Method
@@ -90,6 +97,15 @@ change_method(Method, Vhost)
     warren_replication_publishers:note_method(element(1, Method), Vhost),
     Method;
 change_method(Method, _) -> Method.
+
+-spec has_unrestored(binary(), binary()) -> boolean().
+has_unrestored(Vhost, Name) ->
+    lists:member({Vhost, Name},
+                 [{Of, Named} || #{} = Config <- [warren_replication_config:read()],
+                                 Source <- warren_replication_discards:list_sources(Config),
+                                 _ := #{vhost := Of, name := Named, count := Count} = Queue
+                                     <- warren_replication_store:inspect(list_work, [Source, all]),
+                                 Count > 0, not is_map_key(aside, Queue)]).
 
 -spec admit_consumer(#'basic.consume'{}, binary()) -> #'basic.consume'{}.
 admit_consumer(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments = Given} = Method, Vhost) ->

@@ -1,7 +1,7 @@
 %% Lets only administrators change warren's global parameters, such as the region's role.
 %%
 %% RabbitMQ lets every policymaker do so, and has no hook for it. So this module is a Cowboy middleware of the
-%% management API's listeners.
+%% management API's listeners. In that place it also tells the topology job's deletions from an operator's.
 -module(warren_replication_parameters).
 
 -export([install/0, execute/2]).
@@ -29,6 +29,7 @@ guard_listener(Key) ->
 
 -spec execute(map(), map()) -> {ok, map(), map()} | {stop, map()}.
 execute(Request, Environment) ->
+    spare_for_job(Request, Environment),
     maybe
         {ok, Allowed} ?= case is_guarded(Request, Environment) of
                              true -> warren_replication_http:require_administrator(Request);
@@ -36,6 +37,18 @@ execute(Request, Environment) ->
                          end,
         {ok, Allowed, Environment}
     end.
+
+%% The topology job deletes a queue because it finds the queue empty, and can't see what a lost region holds.
+-spec spare_for_job(map(), map()) -> ok.
+spare_for_job(#{method := <<"DELETE">>, headers := #{<<"user-agent">> := <<"warren-topology">>}} = Request,
+              #{handler := Handler}) ->
+    case {Handler, cowboy_req:bindings(Request)} of
+        {rabbit_mgmt_wm_queue, #{vhost := Vhost, queue := Name}} ->
+            warren_replication_tracer:spare([Vhost, Name]);
+        {rabbit_mgmt_wm_vhost, #{vhost := Vhost}} -> warren_replication_tracer:spare([Vhost]);
+        _ -> ok
+    end;
+spare_for_job(_, _) -> ok.
 
 -spec is_guarded(map(), map()) -> boolean().
 is_guarded(Request, #{handler := rabbit_mgmt_wm_global_parameter}) ->

@@ -54,6 +54,7 @@ list_waiting(#restore{waiting = [], source = Source, config = Config, running = 
     Work = warren_replication_store:inspect(list_work, [Source, Scope]),
     IsEmpty = Scope =:= all andalso [Id || Id := #{detached := false} <- Work] =:= [],
     warren_replication_claims:record_drained(Source, IsEmpty),
+    _ = map_size(Work) =:= 0 andalso warren_replication_discards:note_replica(Source),
     Failed = maps:with(maps:keys(Work), Restore#restore.failed),
     report_failures(Source, Failed),
     Resting = [Id || Id := #failure{retry = Time} <- Failed, Time > now_ms()],

@@ -30,7 +30,8 @@ connect(Base, User, Password, CaFile) ->
     {ok, _} = application:ensure_all_started(inets),
     {ok, _} = application:ensure_all_started(ssl),
     Login = base64:encode_to_string(iolist_to_binary([User, $:, Password])),
-    Headers = [{"authorization", "Basic " ++ Login}],
+    %% By this name the plugin tells the job's deletions from an operator's (warren_replication_parameters).
+    Headers = [{"authorization", "Basic " ++ Login}, {"user-agent", "warren-topology"}],
     Match = public_key:pkix_verify_hostname_match_fun(https),
     Tls = [{verify, verify_peer}, {cacertfile, CaFile}, {depth, 2},
            {customize_hostname_check, [{match_fun, Match}]}],

@@ -1,0 +1,37 @@
+%% Keeps a promotion from creating definitions again that applications have deleted since the region opened.
+%%
+%% An open region that takes over another one's traffic creates the objects that it lacks. But an object that
+%% the follower has already seen to is missing only because somebody has deleted it. So only the objects that
+%% have arrived since the last comparison are created, and those that have failed.
+-module(warren_replication_inheritance).
+
+-export([record_comparison/2, omit_compared/2]).
+
+-type key() :: warren_replication_definitions:key().
+-type objects() :: warren_replication_definitions:objects().
+
+%% Notes the objects of a source that this region has, or has had. They are kept in memory. The metadata store
+%% only says that a promotion has made its first comparison.
+-spec record_comparison(binary(), [key()]) -> ok.
+record_comparison(Source, Keys) ->
+    #{epoch := Epoch} = Directive = warren_replication_status:read_directive(),
+    _ = lists:member(Source, maps:get(promoting, Directive, []))
+        andalso warren_replication_metadata:read_own([compared, Source]) =/= Epoch
+        andalso warren_replication_metadata:write_own([compared, Source], Epoch),
+    warren_replication_status:update({definitions, Source},
+                                     #{compared => {warren_replication_role:read_epoch(), Keys}}).
+
+%% Returns those of a source's objects that a promotion may create.
+-spec omit_compared(binary(), objects()) -> objects().
+omit_compared(Source, Objects) ->
+    Epoch = warren_replication_role:read_epoch(),
+    case {maps:get(open, warren_replication_status:read_directive(), true),
+          warren_replication_status:read_field({definitions, Source}, compared),
+          warren_replication_metadata:read_own([compared, Source])} of
+        {false, _, _} -> Objects;
+        {_, {Epoch, Keys}, _} -> maps:without(Keys, Objects);
+        %% The store has a new leader.
+        {_, _, Epoch} -> #{};
+        {_, {Before, Keys}, _} when Before =:= Epoch - 1 -> maps:without(Keys, Objects);
+        _ -> Objects
+    end.
