@@ -83,6 +83,7 @@ test-brokers-quick: venv
 	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes tests/brokers/deployed/test_clients.py \
 		tests/brokers/deployed/test_logins.py \
 		tests/brokers/test_stream_readers.py tests/brokers/test_silent_broker.py tests/brokers/test_all_vhosts.py \
+		tests/brokers/test_retained.py \
 		tests/brokers/test_promotion.py::test_switchover_undoes_no_change_that_is_still_on_its_way \
 		tests/brokers/test_discards.py::test_purges_and_deletions_end_what_was_to_be_restored \
 		tests/brokers/test_discards.py::test_queues_stay_empty_that_are_purged_or_deleted_while_they_fill \

@@ -195,6 +195,17 @@
   description: At the limit the broker takes no connection, and may stop.
   remedy: Look at the number of connections, channels and queues.
 
+- alert: RetainedMessagesRefused
+  expr: increase(warren_mqtt_retained_refused_total{job="warren-broker"}[10m]) > 0
+  for: 1m
+  severity: warning
+  summary: "{{ $labels.pod }} has not retained MQTT messages, since their vhost is at its limit"
+  description: >-
+    Present subscribers got those messages. A later subscriber gets the topic's earlier value, or none.
+  remedy: Clear topics that are no longer used, or raise the limit. The broker's log names the vhost.
+  runbook: |
+    See [Retained messages](rabbitmq.md#retained-messages).
+
 # The certificate that expires first counts, since one pod may have an older file than the others.
 - alert: CertificateExpiring
   expr: >-

@@ -344,8 +344,15 @@ def render_config_files(
             trusts_client_ca=broker.client_ca is not None,
             guards_vhosts=_needs_vhost_guard(broker),
             awaits_links=broker.is_at_least(4, 3),
+            shares_retained=_shares_retained(broker),
         ),
     }
+
+
+def _shares_retained(broker: Broker) -> bool:
+    """Returns whether the brokers have MQTT, and the stack names no other store for its retained messages."""
+    has_other = "mqtt.retained_message_store" in broker.configuration.additional
+    return MQTT in enabled_protocols(broker) and not has_other
 
 
 def _needs_vhost_guard(broker: Broker) -> bool:

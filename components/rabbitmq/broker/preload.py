@@ -12,9 +12,16 @@ _APPLICATION = ERLANG / "apps/warren_broker"
 STOP_MODULE = "warren_broker_stop"
 """The module that the preStop hook calls."""
 
+_RETAINED = "warren_broker_retained"
+_NEEDED_BY_RETAINED = tuple(f"{_RETAINED}_{name}" for name in ("files", "peer", "server", "table"))
+
 
 def render_preload_files(
-    *, trusts_client_ca: bool, guards_vhosts: bool = False, awaits_links: bool = False
+    *,
+    trusts_client_ca: bool,
+    guards_vhosts: bool = False,
+    awaits_links: bool = False,
+    shares_retained: bool = False,
 ) -> dict[str, str]:
     """Returns `preload.eval`, and the modules that it compiles and starts."""
     starts = {client_ca.MODULE: client_ca.START_ARGUMENTS} if trusts_client_ca else {}
@@ -22,13 +29,16 @@ def render_preload_files(
         starts["warren_broker_logins"] = ""
     if awaits_links:
         starts["warren_broker_links"] = ""
+    if shares_retained:
+        starts[_RETAINED] = ""
     starts |= {
         "warren_broker_delays": "",
         "warren_broker_external": "",
         "warren_broker_garbage": "",
         "warren_broker_members": "",
     }
-    modules = ["warren_broker_boot", *starts, STOP_MODULE]
+    needed = _NEEDED_BY_RETAINED if shares_retained else ()
+    modules = ["warren_broker_boot", *needed, *starts, STOP_MODULE]
     expressions = "".join(
         f'{{ok, _, Beam{number}}} = compile:file("{CONFIG_DIRECTORY}/{module}.erl", [binary, report]),\n'
         f'{{module, _}} = code:load_binary({module}, "{module}.erl", Beam{number})'

@@ -91,7 +91,7 @@ def _draw_amqp10_sections(dice: Dice, word: str, priority: dict[str, int]) -> di
     }
 
 
-def _draw_mqtt5_properties(dice: Dice, word: str, _priority: dict[str, int]) -> dict[str, Any]:
+def draw_mqtt5_properties(dice: Dice, word: str, _priority: dict[str, int]) -> dict[str, Any]:
     properties = {
         "ContentType": "text/plain",
         "CorrelationData": b"\x00\xff",
@@ -112,6 +112,6 @@ _FIELDS = {
     "amqp10": _draw_amqp10_sections,
     "stream": _draw_amqp10_sections,
     "mqtt3": lambda *_: {},
-    "mqtt5": _draw_mqtt5_properties,
+    "mqtt5": draw_mqtt5_properties,
     "stomp": _draw_stomp_headers,
 }

@@ -64,10 +64,10 @@ FIRED = {
 
 ABSENT_SERIES = re.compile(
     "warren[_:](synchronous|automatic|election|primary_stalled|voter|backup|replica_notice|client_queue_"
-    "|link_backlog_abandoned|queue_dead_letters_waiting)"
+    "|link_backlog_abandoned|queue_dead_letters_waiting|mqtt_)"
 )
 """Series of features and events that this stack lacks: synchronous queues, voters, backups, clients'
-queues, a region that goes back in time, a removed link, and dead letters without a route."""
+queues, a region that goes back in time, a removed link, dead letters without a route, and MQTT."""
 
 
 class Watched(Roles):

@@ -68,6 +68,21 @@ def leave_device_offline(stack):
     poll_until(lambda: stack.count_messages("east").get("mqtt-subscription-meterqos0") == 1)
 
 
+def read_tariff(stack, region):
+    """Returns what a new subscriber gets. A retained message comes before the answer to its next packet."""
+    where, payloads = stack.describe_client(region, "mqtts"), []
+    device = mqtt.Client(mqtt.CallbackAPIVersion.VERSION2)
+    device.username_pw_set(USER, stack.outputs.users[USER])
+    device.tls_set_context(ssl.create_default_context(cadata=stack.outputs.ca))
+    device.on_connect = lambda *_: device.subscribe("tariff", 0)
+    device.on_subscribe = lambda *_: device.unsubscribe("tariff")
+    device.on_message = lambda _client, _data, message: payloads.append(message.payload)
+    device.on_unsubscribe = lambda *_: device.disconnect()
+    device.connect(where["host"], where["port"])
+    device.loop_forever()
+    return payloads
+
+
 def test_applications_go_on_after_a_switchover_and_a_failover(stack, tmp_path):
     east, west, log = StreamRegion(stack, "east"), StreamRegion(stack, "west"), Stream("readings")
     with stack.channel("east") as channel:
@@ -86,6 +101,7 @@ def test_applications_go_on_after_a_switchover_and_a_failover(stack, tmp_path):
     with run_mqtt_js(stack, tmp_path / "mqtt") as count_events:
         poll_until(lambda: count_events("connected") == 1)
         stack.switch_over("west")
+        assert read_tariff(stack, "west") == [b"31"]
         poll_until(lambda: count_events("trying") >= 3)
 
         assert log.resume(west) == bodies[1000:]

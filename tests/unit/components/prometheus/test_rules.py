@@ -75,7 +75,9 @@ def test_agent_exposes_every_metric_that_is_queried() -> None:
     page = AGENT_METRICS.read_text("utf-8")
     ours = [name for name in list_scraped_metrics() if name.startswith("warren_")]
     assert len(ours) > 7
-    assert [name for name in ours if f'<<"{name}">>' not in page] == []
+    # The brokers expose this one, as `tests/brokers/oracle/test_retained_histories.py` shows.
+    of_brokers = ["warren_mqtt_retained_refused_total"]
+    assert [name for name in ours if f'<<"{name}">>' not in page] == of_brokers
 
 
 def test_every_alert_has_a_test_case() -> None:

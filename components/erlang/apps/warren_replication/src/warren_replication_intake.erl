@@ -22,14 +22,16 @@ open(Source, Session, Config) ->
     warren_replication_status:update({replica, Source}, #{drained => []}),
     Stored = warren_replication_store:command({open, Source, Session}),
     warren_replication_history:record_session(Source, Stored, Config),
-    {warren_replication_store:inspect(describe_cursors, [Source]),
+    {maps:merge(warren_replication_store:inspect(describe_cursors, [Source]),
+                warren_replication_retained:describe()),
      #intake{source = Source, session = Session, config = Config,
              orphans = warren_replication_orphans:list(Source)}}.
 
 -spec store([map(), ...], intake()) -> intake().
 store(Received, #intake{source = Source, swept = Swept} = Intake) ->
     Now = os:system_time(millisecond),
-    Parts = [convert_times(Part, Now) || Part <- Received],
+    warren_replication_retained:store(Received, Source, Intake#intake.config),
+    Parts = [convert_times(maps:remove(retained, Part), Now) || Part <- Received],
     %% Before the messages, which a region with a lower epoch must not restore.
     warren_replication_status:update({replica, Source}, maps:with([epoch], lists:last(Parts))),
     Next = case {abs(Now - Swept) > ?IDLE_WRITES, lists:any(fun warren_replication_wire:has_news/1, Parts)} of

@@ -197,7 +197,7 @@ answer(#sender{channel = Channel, stream = #stream{parts = Parts, resume = Resum
     Next = Sender#sender{stream = run_pass(Job, Channel, Stream#stream{session = Session, began = Began})},
     case Next#sender.stream#stream.parts of Parts -> answer(Next); _ -> Next end.
 
--spec run_pass(warren_replication_feed:job(), warren_replication_amqp:channel(), #stream{}) -> #stream{}.
+-spec run_pass(warren_replication_session:job(), warren_replication_amqp:channel(), #stream{}) -> #stream{}.
 run_pass(Job, Channel, Stream) ->
     case continue_pass(Job(), Channel, Stream) of
         {[], Ended} -> Ended;
@@ -236,8 +236,8 @@ end_job(express, {ok, Result}, _, #stream{session = Session} = Stream) ->
                                              express = Express, due = now_ms()}});
 end_job(_, {Class, Reason, Stack}, _, _) -> erlang:raise(Class, Reason, Stack).
 
--spec continue_pass(warren_replication_feed:result(), warren_replication_amqp:channel(), #stream{}) ->
-          {[warren_replication_feed:job()], #stream{}}.
+-spec continue_pass(warren_replication_session:result(), warren_replication_amqp:channel(), #stream{}) ->
+          {[warren_replication_session:job()], #stream{}}.
 continue_pass(Result, Channel, #stream{began = Began, express = Express} = Stream) ->
     Limits = {find_budget(Stream), warren_replication_express:list_busy(Express)},
     case warren_replication_session:continue_pass(Result, Limits, Stream#stream.session) of

@@ -3,21 +3,25 @@
 
 -export([open/3, begin_pass/1, continue_pass/3, take_part/1, get_feed/1, put_feed/2, close/1]).
 
--export_type([session/0]).
+-export_type([session/0, job/0, result/0]).
 
 -import(warren_replication_clock, [now_ms/0]).
 
 -type time() :: warren_replication_progress:time().
+-type job() :: fun(() -> result()).
+-type result() :: warren_replication_feed:result()
+                | {retained, warren_replication_retained:page(), warren_replication_feed:result()}.
 
 %% definitions: as the receiver has them. due: the claims that it is yet to get, each with when it was read;
 %% claims: the version of the last ones.
 %% checked: when the checkpoint last advanced. rewound: whether the receiver is yet to get a checkpoint of the
-%% new series.
+%% new series. page: the retained messages that the running pass has read.
 -record(session, {peer :: binary(), feed :: warren_replication_feed:feed(),
                   definitions = none :: none | warren_replication_definitions:export(),
                   claims = unread :: term(), due = [] :: [{time(), map()}],
                   checkpoint :: none | warren_replication_checkpoint:checkpoint(), checked :: time(),
-                  rewound :: boolean()}).
+                  rewound :: boolean(), retained :: warren_replication_retained:reader(),
+                  page = none :: none | warren_replication_retained:page()}).
 -opaque session() :: #session{}.
 
 %% Milliseconds between two checkpoints while only messages are sent. Their stamps cover the time in between.
@@ -29,34 +33,38 @@ open(Peer, Request, Config) ->
     _ = Rewound andalso
         logger:warning("warren_replication: this region's data is older than what ~ts has of it", [Peer]),
     #session{peer = Peer, feed = warren_replication_feed:new(Peer, Request, Rewound, Config),
-             checkpoint = Checkpoint, checked = warren_replication_progress:long_ago(), rewound = Rewound}.
+             checkpoint = Checkpoint, checked = warren_replication_progress:long_ago(), rewound = Rewound,
+             retained = warren_replication_retained:new(Peer, Request, Config)}.
 
 -spec close(session()) -> ok.
 close(#session{feed = Feed}) -> warren_replication_feed:stop(Feed).
 
--spec begin_pass(session()) -> {warren_replication_feed:job(), session()}.
-begin_pass(#session{feed = Before} = Session) ->
+-spec begin_pass(session()) -> {job(), session()}.
+begin_pass(#session{feed = Before, retained = Reader} = Session) ->
     Read = read_claims(Session),
     {Job, Feed} = warren_replication_feed:begin_pass(Before),
-    {Job, Read#session{feed = Feed}}.
+    {fun() -> {retained, warren_replication_retained:read(Reader), Job()} end, Read#session{feed = Feed}}.
 
 %% Returns the pass's next job, or the pass with all fields of a part but those that the sender adds.
--spec continue_pass(warren_replication_feed:result(), {non_neg_integer(), [warren_replication_wire:id()]},
-                    session()) ->
-          {warren_replication_feed:job() | map(), session()}.
+-spec continue_pass(result(), {non_neg_integer(), [warren_replication_wire:id()]}, session()) ->
+          {job() | map(), session()}.
+continue_pass({retained, Page, Result}, Limits, Session) ->
+    continue_pass(Result, Limits, Session#session{page = Page});
 continue_pass(Result, Limits, #session{peer = Peer, feed = Before} = Session) ->
     case warren_replication_feed:continue_pass(Result, Limits, Before) of
         {#{} = Pass, Feed} ->
             Unverified = warren_replication_feed:list_unverified(Feed),
             warren_replication_status:update({sender, Peer}, #{unverified => Unverified}),
-            add_checkpoint(Unverified, add_claims(add_definitions({Pass, Session#session{feed = Feed}})));
+            Added = add_definitions(add_retained(Pass, Session#session{feed = Feed})),
+            add_checkpoint(Unverified, add_claims(Added));
         {Job, Feed} -> {Job, Session#session{feed = Feed}}
     end.
 
 %% Returns a part with only the messages that were read outside a pass.
 -spec take_part(session()) -> {map(), session()}.
 take_part(#session{feed = Before, rewound = Rewound} = Session) ->
-    {Part, Feed} = warren_replication_feed:take_batches(Before),
+    {Taken, Feed} = warren_replication_feed:take_batches(Before),
+    Part = warren_replication_retained:limit_time(Taken, Session#session.retained),
     case Rewound of
         true -> {Part, Session#session{feed = Feed}};
         false -> add_checkpoint([], {Part, Session#session{feed = Feed}})
@@ -84,6 +92,11 @@ add_claims({#{complete_until := Until, unreadable := []} = Part,
   when Until >= Read ->
     add_claims({maps:merge(Part, Claims), Session#session{due = Later}});
 add_claims(Unchanged) -> Unchanged.
+
+-spec add_retained(map(), session()) -> {map(), session()}.
+add_retained(Pass, #session{page = Page, retained = Before} = Session) ->
+    {Part, Reader} = warren_replication_retained:add_to_part(Page, Pass, Before),
+    {Part, Session#session{page = none, retained = Reader}}.
 
 -spec add_definitions({map(), session()}) -> {map(), session()}.
 add_definitions({#{export := Export} = Part, #session{definitions = Told} = Session})

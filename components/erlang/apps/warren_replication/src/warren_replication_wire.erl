@@ -21,11 +21,11 @@
 %% budget: bytes of messages that a part may have. credit: bytes that all parts of the session may have; the
 %% last one may go beyond it. clock: the receiver's. The first request says what is stored: cursors, stamps
 %% and checkpoint; its cluster identifies the receiver's data. stored: the last part that a majority of its
-%% brokers has on disk.
+%% brokers has on disk. <<"retained">>: the digests of its retained MQTT messages (warren_replication_retained).
 -type request() :: #{session := binary(), number := pos_integer(), budget := non_neg_integer(),
                      credit := non_neg_integer(), clock := integer(), cursors => last_indexes(),
                      cluster => binary(), stamps => #{id() => stamp()}, checkpoint => none | checkpoint(),
-                     stored => non_neg_integer()}.
+                     stored => non_neg_integer(), binary() => map()}.
 %% extent: whether these are the changes, or all objects; rewound: all, and what is missing was not deleted.
 %% An object that this region can't decode has the value `undecodable`.
 -type definitions() :: #{serving := none | integer(), objects := map(), extent => changes | whole | rewound,
@@ -44,13 +44,14 @@
                   opaque := [binary()], batches := [batch()], removed := #{id() => all | ranges()},
                   marks := #{id() => #{atom() => ranges()}}, orphaned := last_indexes(),
                   taken => last_indexes(), drained => [binary()], definitions => definitions(),
-                  checkpoint => checkpoint(), ended := [id()], awaited => boolean()}.
+                  checkpoint => checkpoint(), ended := [id()], awaited => boolean(),
+                  retained => [binary()]}.
 
 -define(SECOND, <<"v2">>).
 -define(REQUEST, [session, number, budget]).
 -define(PART, [number, clock, complete_until, acknowledged_until, opaque, marks, orphaned, ended, cluster,
                now, epoch, complete, waiting, unreadable, batches, removed]).
--define(OPTIONAL, [taken, drained, definitions, checkpoint]).
+-define(OPTIONAL, [taken, drained, definitions, checkpoint, retained]).
 
 %% Returns the most bytes that a part may have: RabbitMQ's largest message, and room for the rest.
 -spec largest_part() -> pos_integer().
@@ -67,7 +68,8 @@ decode_request(Binary) ->
     case decode(Binary) of
         {1, #{?SECOND := Second} = Request} ->
             maps:merge(select_fields(?REQUEST, [cursors, cluster], Request),
-                       select_fields([credit, clock], [stamps, checkpoint, stored], decode(Second)));
+                       select_fields([credit, clock], [stamps, checkpoint, stored, <<"retained">>],
+                                     decode(Second)));
         _ -> error({invalid, version})
     end.
 
@@ -109,7 +111,7 @@ decode(Binary) ->
         _ -> error({invalid, term})
     end.
 
--spec select_fields(Required :: [atom()], Optional :: [atom()], term()) -> map().
+-spec select_fields(Required :: [atom()], Optional :: [atom() | binary()], term()) -> map().
 select_fields(Required, Optional, #{} = Term) ->
     Fields = maps:with(Required ++ Optional, Term),
     case (Required -- maps:keys(Fields))
@@ -120,7 +122,7 @@ select_fields(Required, Optional, #{} = Term) ->
 select_fields(_, _, _) -> error({invalid, term}).
 
 %% It may raise in place of returning false.
--spec is_valid(atom(), term()) -> boolean().
+-spec is_valid(atom() | binary(), term()) -> boolean().
 is_valid(Key, Value) when Key =:= session; Key =:= cluster -> is_binary(Value);
 is_valid(Key, Value) when Key =:= unreadable; Key =:= opaque; Key =:= drained; Key =:= ended ->
     lists:all(fun is_binary/1, Value);
@@ -128,6 +130,8 @@ is_valid(Key, Value) when Key =:= cursors; Key =:= taken; Key =:= orphaned -> is
 is_valid(Key, Value) when Key =:= complete_until; Key =:= acknowledged_until ->
     is_integer(Value) andalso is_index(abs(Value));
 is_valid(Key, Value) when Key =:= complete; Key =:= awaited -> is_boolean(Value);
+is_valid(retained, Value) -> lists:all(fun is_binary/1, Value);
+is_valid(<<"retained">>, Value) -> is_map(Value);
 is_valid(batches, Value) -> lists:all(fun is_batch/1, Value);
 is_valid(stamps, Value) -> is_by_id(fun is_stamp/1, Value);
 is_valid(removed, Value) ->

@@ -10,7 +10,10 @@ import pytest
 from tests.support.dev_values import dev_with_changes
 from tests.support.recorder import Recording, record
 from warren.components.program import build
-from warren.components.rabbitmq.broker.configuration import render_rabbitmq_conf
+from warren.components.rabbitmq.broker.configuration import (
+    render_config_files,
+    render_rabbitmq_conf,
+)
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import Broker
@@ -129,3 +132,28 @@ def test_only_mqtt_changes_the_default_queue_type_of_the_node() -> None:
 def test_a_stack_keeps_its_own_queue_type_for_mqtt_sessions(kind: str) -> None:
     additional = {"mqtt.durable_queue_type": kind}
     assert conf(configuration={"additional": additional})["mqtt.durable_queue_type"] == kind
+
+
+@pytest.mark.parametrize(
+    ("settings", "is_shared"),
+    [
+        ({"plugins": ["rabbitmq_stomp"]}, False),
+        ({"plugins": ["rabbitmq_web_mqtt"]}, True),
+        ({"plugins": ["rabbitmq_mqtt"], "image": "rabbitmq:4.0.9", "version": "4.0"}, True),
+        (
+            {
+                "plugins": ["rabbitmq_mqtt"],
+                "configuration": {"additional": {"mqtt.retained_message_store": "my_store"}},
+            },
+            False,
+        ),
+    ],
+    ids=["no MQTT", "websockets", "4.0", "the stack's own store"],
+)
+def test_brokers_with_mqtt_share_retained_messages(
+    settings: dict[str, Any], is_shared: bool
+) -> None:
+    files = render_config_files(Broker.model_validate(settings), BrokerNames("rabbitmq"), "c")
+    assert ("warren_broker_retained:start()" in files["preload.eval"]) == is_shared
+    # A broker that starts without the module would have no MQTT.
+    assert "warren_broker_retained" not in files["rabbitmq.conf"]
