@@ -145,11 +145,12 @@ def _diagnose_region(name: str, regions: Mapping[str, RegionSignals]) -> Trouble
 
 def _diagnose_silent_region(hearing: Sequence[str], deaf: Sequence[str]) -> Trouble:
     if hearing:
+        # The others were asked some seconds before this region's silence was certain.
         return Trouble(
             "api",
             [US],
             f"its Kubernetes API does not answer here, but {_phrase_receivers(hearing)} heartbeats "
-            "from its brokers: applications are not affected",
+            "from its brokers. If it has only just stopped answering, check again in 10 s",
         )
     if deaf:
         return Trouble(

@@ -157,7 +157,7 @@ class FailoverProcedure(Promotion[FailoverResult]):
         return loss + describe_unprotected(preflight.unprotected)
 
     def _describe_role(self) -> str:
-        role = f"{self._describe_new_role()} since {self._serving_since}"
+        role = self._describe_new_role() + self._describe_since(was_promoted=self.preflight.done)
         return "; ".join([role, *self._list_refusals()])
 
     def _describe_new_role(self) -> str:

@@ -151,6 +151,10 @@ class Promotion[Result: PromotionResult](Procedure, ABC):
         self._seconds_until_serving = time.monotonic() - self._started_at
         return output
 
+    def _describe_since(self, *, was_promoted: bool) -> str:
+        """Says since when the region serves; nothing if it may have served before this run."""
+        return "" if was_promoted else f" since {self._serving_since}"
+
     def _wait_until_restored(self) -> str:
         self._restored, gaps, self._has_synchronous_proof = self._run.retry(
             lambda: handover.wait_until_restored(

@@ -172,16 +172,17 @@ class SwitchoverProcedure(Promotion[SwitchoverResult]):
         return result
 
     def _await_result_and_end_entry(self) -> SwitchoverResult:
+        since = self._describe_since(was_promoted=self.preflight.done)
         if self.preflight.taken is not None:
             # No region has closed, so no message is out of its consumers' reach.
-            role = f"{self.to} serves its own traffic again since {self._serving_since}"
+            role = f"{self.to} serves its own traffic again{since}"
             clauses = [role + self._describe_incident_start(), *self._restore_gaps, *self._repeats]
             return SwitchoverResult(**vars(self._close_journals(f"{'; '.join(clauses)}.")))
         inventory = closed_region.wait_for_inventory(self._old_primary, self.to, self._closed_at)
         stranded = None if inventory is None else inventory.nonempty_queues
         clauses = [
             *self._repeats,
-            f"{self.to} is primary since {self._serving_since}",
+            f"{self.to} is primary{since}",
         ]
         summary = summarize_restore(
             describe_planned_loss(self.source, stranded),

@@ -37,7 +37,7 @@ def estate(east: RegionSignals, west: bool | None, north: bool | None) -> dict[s
             True,
             "api",
             [US],
-            f"north, west receive {BEATS}: applications are not affected",
+            f"north, west receive {BEATS}. If it has only just stopped answering, check again",
         ),
         (GONE, True, False, "api", [US], f"west receives {BEATS}"),
         (GONE, None, None, "unknown", [US], "no other region can tell"),
@@ -111,7 +111,6 @@ def test_recently_heard_region_has_unknown_trouble(
     assert found.kind == kind
     if kind == "unknown":
         assert "it may be lost; check again in 10 s" in found.text
-        assert "not affected" not in found.text
 
 
 def test_peer_counts_as_reachable_by_links_or_by_role() -> None:
