@@ -291,8 +291,8 @@ end_pass(Began, #feed{cursors = Cursors, behind = Behind, changed = Changed, cat
 describe_pass(#feed{catalog = Catalog, progress = Progress, cursors = Cursors, silent = Silent} = Feed) ->
     Until = warren_replication_progress:complete_until(Progress),
     Began = warren_replication_progress:last_pass(Progress),
-    %% One failure is mostly a message that was acknowledged while it was read.
-    Unreadable = lists:sublist([Id || Id := Since <- Silent, Since < Began], ?NAMED),
+    %% A queue that is being declared or deleted is silent too. Until it is named, it holds `Until` back.
+    Unreadable = lists:sublist([Id || Id := Since <- Silent, Began - Since > ?PATIENCE], ?NAMED),
     #{cluster => maps:get(cluster, warren_replication_catalog:describe_region(Catalog)),
       complete => Until =:= Began, complete_until => Until, orphaned => Feed#feed.orphaned,
       acknowledged_until => min(warren_replication_progress:acknowledged_until(Progress),
