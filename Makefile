@@ -85,6 +85,7 @@ test-brokers-quick: venv
 		tests/brokers/test_stream_readers.py tests/brokers/test_silent_broker.py tests/brokers/test_all_vhosts.py \
 		tests/brokers/test_retained.py \
 		tests/brokers/test_promotion.py::test_switchover_undoes_no_change_that_is_still_on_its_way \
+		tests/brokers/test_promotion.py::test_new_messages_do_not_overtake_a_backlog_in_a_switchover \
 		tests/brokers/test_discards.py::test_purges_and_deletions_end_what_was_to_be_restored \
 		tests/brokers/test_discards.py::test_queues_stay_empty_that_are_purged_or_deleted_while_they_fill \
 		tests/brokers/test_rings.py \

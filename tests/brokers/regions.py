@@ -219,7 +219,7 @@ class Regions:
         region.role, region.changes = {"epoch": self.epoch, "primary": self.primary.name}, changes
         region.set_parameter("warren_role", region.role)
 
-    def _take_turn(self, region: Region) -> dict[str, Any]:
+    def take_turn(self, region: Region) -> dict[str, Any]:
         heard = {
             one.name: {"role": one.role, "open": one.is_open} for one in self.list_heard(region)
         }
@@ -230,7 +230,7 @@ class Regions:
 
     def _run_agent(self, region: Region, *, awaits_restore: bool = True) -> None:
         def is_done() -> bool:
-            turn = self._take_turn(region)
+            turn = self.take_turn(region)
             directive, report = turn["directive"], turn["report"] or {}
             # The agent's wait for streams has a limit, which a busy machine must not decide on. A plugin of
             # 0.9.0 or earlier reports no streams.
@@ -243,7 +243,7 @@ class Regions:
                 and not (awaits_restore and turn["running"])
             )
 
-        wait_until(is_done, lambda: self._take_turn(region))
+        wait_until(is_done, lambda: self.take_turn(region))
 
     def cut(self, region: Region) -> None:
         for ends, link in self.links.items():
@@ -297,7 +297,7 @@ class Regions:
         """Closes the primary and returns it. The new primary's agent takes one turn."""
         old = self._announce_promotion(to or self.standby, planned=True, by_command=by_command)
         self._store_role(self.primary)
-        self._take_turn(self.primary)
+        self.take_turn(self.primary)
         return old
 
     def finish_switchover(self, old: Region) -> None:

@@ -40,6 +40,8 @@ receive suspended -> ok end
 HOUR = 3_600_000
 SILENT = 2000
 """Milliseconds without an answer after which a failover no longer waits for a replica."""
+LONGEST_LIMITED_WAIT = 16_000
+"""Milliseconds after which a region would have opened without the definitions of a lost one."""
 
 
 def hold_messages(channel, queue: str, count: int) -> list[int]:
@@ -75,7 +77,11 @@ def test_declared_queue_that_is_missing_comes_back_with_its_bindings(pair):
 
 @pytest.mark.parametrize(
     ("name", "arguments", "planned"),
-    [("single", {"single_active_consumer": True}, True), ("ordered.asked", {}, False)],
+    [
+        ("plain", {}, True),
+        ("single", {"single_active_consumer": True}, False),
+        ("ordered.asked", {}, False),
+    ],
 )
 def test_new_messages_do_not_overtake_old_ones_and_other_queues_do_not_wait(
     pair, name, arguments, planned
@@ -97,6 +103,47 @@ def test_new_messages_do_not_overtake_old_ones_and_other_queues_do_not_wait(
         pair.tell_role(new)
         published.result()
     assert new.consume(name) == [*bodies, b"new"]
+
+
+def test_new_messages_do_not_overtake_a_backlog_in_a_switchover(pair):
+    old, new = pair.primary, pair.standby
+    old.declare("backlog")
+    old.publish("backlog", bodies := make_bodies("old", 40_000))
+    with ThreadPoolExecutor() as pool:
+        switched = pool.submit(pair.switch_over, by_command=False)
+        wait_until(lambda: new.is_open or switched.done())
+        new.publish("backlog", newer := make_bodies("new", 100))
+        switched.result()
+    assert new.consume("backlog") == bodies + newer
+
+
+def test_failover_makes_no_publisher_wait_for_the_backlog_of_a_plain_queue(pair):
+    old, new = pair.primary, pair.standby
+    old.declare("urgent")
+    old.publish("urgent", [b"old"])
+    pair.wait_for_definitions()
+    pair.begin_promotion(new, planned=False)
+    new.publish("urgent", [b"new"])
+    pair.tell_role(new)
+    assert new.consume("urgent") == [b"new", b"old"]
+
+
+def test_queues_that_come_and_go_are_not_named_as_unreadable(pair):
+    def declare_and_delete(worker: int) -> None:
+        for number in range(10):
+            pair.primary.declare(name := f"passing.{worker}.{number}")
+            pair.primary.request("DELETE", "queues", "/", name)
+
+    named = set()
+    with ThreadPoolExecutor(6) as pool:
+        workers = [pool.submit(declare_and_delete, worker) for worker in range(6)]
+        while not all(worker.done() for worker in workers):
+            replica = pair.standby.replica(pair.primary)
+            named.update(
+                replica["unreadable"], filter(None, [replica["errors"].get("definitions")])
+            )
+    assert [worker.result() for worker in workers] == [None] * 6
+    assert named == set()
 
 
 def test_queue_that_refuses_publishers_takes_all_that_consumers_held(pair):
@@ -216,6 +263,24 @@ def test_switchover_undoes_no_change_that_is_still_on_its_way(pair, by_command):
     pair.finish_switchover(old)
     assert new.get("users", "leaver") is None
     assert new.get("policies", "/", "limit")["definition"] == {"max-length": 2}
+
+
+def test_switchover_waits_for_late_definitions_and_then_prepares_their_stream(pair):
+    old, new = pair.primary, pair.standby
+    old.put("users", "late", password="late", tags="")
+    pair.wait_for_definitions()
+    with pair.links[old, new].hold_back():
+        old.request("DELETE", "users", "late")
+        old.declare("late", queue_type="stream")
+        old.publish("late", [b"old"])
+        pair.begin_switchover(by_command=False)
+        end = now_ms() + LONGEST_LIMITED_WAIT
+        wait_until(lambda: pair.take_turn(new)["open"] or now_ms() > end)
+        assert not new.is_open
+        assert new.direct()["streams"].get("prepared") != pair.epoch
+    pair.finish_switchover(old)
+    assert (new.get("users", "late"), new.read_stream("late")) == (None, [b"old"])
+    assert new.direct()["streams"]["prepared"] == pair.epoch
 
 
 def test_stream_that_is_declared_again_at_once_has_none_of_its_old_messages(pair):

@@ -133,7 +133,7 @@ def failover(
     procedure = promotion.plan(preflight, order=order)
     document = {"schema": SCHEMA, "to": to, "lost": lost, **preflight.to_json()}
     options = PromotionOptions(to, file, force, keep_file, dry_run, yes, as_json)
-    unfinished = promotion.has_unfinished_run()
+    unfinished = promotion.has_unfinished_run() or promotion.is_switchover_waiting(preflight)
     # Where each region serves traffic of its own, this is how one is taken out of service too.
     alive = preflight.heard and preflight.taken is None and promotion.wait_for_source_heartbeats()
     gone = "" if alive else lost

@@ -50,7 +50,7 @@ class Exclusion(Model):
 
 
 class OrderedQueues(Model):
-    """Quorum queues that keep their order through a promotion."""
+    """Quorum queues that keep their order through a failover."""
 
     vhost: VhostName | None = Field(default=None, description=_VHOST)
     queues: Regex | None = Field(
@@ -148,9 +148,9 @@ class Dr(Model):
     )
     ordered: list[OrderedQueues] = Field(
         default_factory=list[OrderedQueues],
-        description="Quorum queues that keep their order through every promotion: their publishers wait "
+        description="Quorum queues that keep their order through a failover: their publishers wait "
         "until the queue's old messages are restored. Queues with a single active consumer "
-        "do so without being listed; other queues don't wait. The last messages of a lost region "
+        "do so without being listed, and in a switchover all queues do. The last messages of a lost region "
         "still come late, when it is back. It needs a standby.",
     )
     synchronous: Synchronous | None = Field(

@@ -24,6 +24,7 @@ from warren.recover.journal.journal import (
 )
 from warren.recover.promotion import actions
 from warren.recover.promotion.failover_steps import FailoverProcedure
+from warren.recover.promotion.handover import find_promotion
 from warren.recover.promotion.preflight import FailoverPreflight, PromotionScope
 from warren.recover.promotion.reopening import Reopening, plan_reopening
 from warren.recover.promotion.standby import (
@@ -193,6 +194,13 @@ class Failover:
         return has_unfinished_entry(
             self._scope.open_journals(), create_entry(self._to, self._lost, 0)
         )
+
+    def is_switchover_waiting(self, preflight: FailoverPreflight) -> bool:
+        """Whether a switchover has promoted the region, which still waits for the old primary."""
+        if not preflight.done or preflight.role.open or not preflight.role.settled:
+            return False
+        record = find_promotion(self._region.require_agent_state(), self._lost, preflight.epoch)
+        return record.get("kind") == "planned" and record["state"] in ("waiting", "replaying")
 
     def plan_reopening(self, preflight: FailoverPreflight) -> Reopening | None:
         """Returns how to open a region that is primary already; None unless it waits for other regions."""

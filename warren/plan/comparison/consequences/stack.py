@@ -119,12 +119,12 @@ def _describe_order_changes(
 ) -> Iterator[Consequence]:
     for queues in _list_uncovered_queues(after, before):
         yield Consequence(
-            f"dr.ordered now names {queues}: after a promotion their publishers wait until the queue's old "
+            f"dr.ordered now names {queues}: after a failover their publishers wait until the queue's old "
             "messages are restored."
         )
     for queues in _list_uncovered_queues(before, after):
         yield Consequence(
-            f"dr.ordered no longer names {queues}: after a promotion new messages may overtake old ones."
+            f"dr.ordered no longer names {queues}: after a failover new messages may overtake old ones."
         )
 
 

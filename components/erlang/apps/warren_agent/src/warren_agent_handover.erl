@@ -38,7 +38,11 @@ build_directive(#{role := {Epoch, Whose} = Role, region := Region, open := Open,
     Closed = [Source || (Open orelse map_size(Restoring) > 0) andalso not Waits, Source := _ <- Replicas,
                         is_taken_by(Region, Source, Whose), not is_heard_open(Source, Peers)],
     Awaited = [From || #{state := <<"waiting">>, from := From} <- Running, is_map_key(From, Replicas)],
+    %% A promotion that waits for a silent region may still turn out to be a failover.
+    Switching = [From || is_binary(Whose), #{kind := <<"planned">>, from := From} <- Running,
+                         is_map_key(From, Restoring) orelse is_heard(From, Peers)],
     #{epoch => Epoch, restore => lists:usort(maps:keys(Restoring) ++ Closed), adopt => Restoring,
+      switching => Switching,
       open => Open orelse Reachable, promoting => lists:usort(maps:keys(Restoring) ++ Awaited),
       follow => if is_binary(Whose), Whose =/= Region, not Reachable -> Whose; true -> none end,
       release => not (Reachable orelse warren_agent_role:is_serving(Region, Role))};
@@ -47,6 +51,9 @@ build_directive(_, _, _) -> #{epoch => 0, restore => [], adopt => #{}, follow =>
 -spec is_taken_by(binary(), binary(), warren_agent_role:assignment()) -> boolean().
 is_taken_by(Region, Source, Taken) when is_map(Taken) -> maps:get(Source, Taken, none) =:= Region;
 is_taken_by(Region, _, Primary) -> Region =:= Primary.
+
+-spec is_heard(binary(), #{binary() => warren_agent_role:peer()}) -> boolean().
+is_heard(Source, Peers) -> maps:get(heard, maps:get(Source, Peers, #{}), false).
 
 -spec is_heard_open(binary(), #{binary() => warren_agent_role:peer()}) -> boolean().
 is_heard_open(Source, Peers) ->

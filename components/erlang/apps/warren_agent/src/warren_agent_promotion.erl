@@ -67,9 +67,11 @@ hold_for_restore(Broker, #{open := true, role := {Epoch, _} = Role} = Verdict,
         {ok, Request} ?= read_replica_request(Broker),
         IsRestoring = warren_agent_handover:is_held_for_restore(Epoch, Request, journal()),
         {ok, AwaitsJob} ?= awaits_topology_job(Broker, Role),
-        HandingOver = warren_agent_handover:list_handing_over(Epoch, Request, Peers),
+        {ok, Lost} ?= warren_agent_broker_store:read_lost_regions(Broker, Role),
+        Regions = #{heard => warren_agent_handover:list_handing_over(Epoch, Request, Peers), lost => Lost,
+                    awaited => list_awaited(journal())},
         IsFollowing =
-            not IsRestoring andalso warren_agent_replication:awaits_definitions(Epoch, HandingOver, Now),
+            not IsRestoring andalso warren_agent_replication:awaits_definitions(Epoch, Regions, Now),
         IsPreparing = is_map_key(replication, warren_agent_config:current())
             andalso warren_agent_streams:awaits_streams(Role, {journal(), Boot}, Now),
         if IsRestoring -> Hold(<<"it restores old messages before it opens">>);
@@ -80,6 +82,13 @@ hold_for_restore(Broker, #{open := true, role := {Epoch, _} = Role} = Verdict,
         end
     end;
 hold_for_restore(_, Verdict, _, _) -> {ok, Verdict}.
+
+%% Returns the old primary while its restore has not begun, if this region has a replica of it.
+-spec list_awaited(none | journal()) -> [binary()].
+list_awaited(#{role := {_, <<_/binary>>}, promotions := Promotions}) ->
+    Replicas = warren_agent_handover:select_replicas(warren_agent_config:current(), #{}),
+    [From || #{state := <<"waiting">>, from := From} <- Promotions, is_map_key(From, Replicas)];
+list_awaited(_) -> [].
 
 %% An update may bring the new roles to another region first, which passes them on. A command or a vote has
 %% made its own check, which a person may have overruled.
@@ -158,12 +167,14 @@ publish_journal(Journal) ->
     end.
 
 -spec collect_view(map(), map(), broker()) -> warren_agent_takeover:view().
-collect_view(#{role := Role, region := Region, boot := Boot}, #{now := Now, since := Since}, Broker) ->
+collect_view(#{role := {Epoch, _} = Role, region := Region, boot := Boot}, #{now := Now, since := Since},
+             Broker) ->
     Config = warren_agent_config:current(),
     #{replicas := Replicas} = warren_agent_replication:last_report(),
     #{region => Region, boot => Boot, now => Now, since => Since,
       replicas => warren_agent_handover:select_replicas(Config, Replicas),
       found => warren_agent_cache:entries_of_kind(told),
+      following => warren_agent_replication:find_wait(Epoch) =:= unlimited,
       lost => unwrap(warren_agent_broker_store:read_lost_regions(Broker, Role)),
       request => warren_agent_journal:decode_request(read_parameter(Broker, ?REQUEST))}.
 

@@ -3,20 +3,25 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, last_report/0, awaits_definitions/3, is_outdated/0, lacks_owners/0, fence_users/2]).
+-export([start/1, tick/2, last_report/0, awaits_definitions/3, find_wait/1, is_outdated/0, lacks_owners/0,
+         fence_users/2]).
 
--export_type([report/0]).
+-export_type([report/0, wait/0]).
 
 %% As warren_replication_status has it, with all times by this agent's clock. failure: why there is none.
 -type report() :: #{replicas := #{binary() => map()}, unreleased => map(), failure => binary(),
                     synchronous => off | map(), streams => map()}.
 
+%% How long a region that could open may still wait for the old primary's definitions.
+-type wait() :: none | limited | unlimited.
+
 %% Milliseconds for which a report counts when no new one can be had, as during an election.
 -define(STALE, 3000).
-%% Milliseconds for which a region that could open waits for definitions at most, in a failover and in a
-%% switchover. They travel behind the messages, and a sender may pause for 2 s between two exports.
+%% Milliseconds for which a region that could open waits for definitions at most: in a failover, and from a
+%% region that the stack declares lost although it is heard. They travel behind the messages, and a sender may
+%% pause for 2 s between two exports.
 -define(FAILOVER_HOLD, 2000).
--define(SWITCHOVER_HOLD, 15_000).
+-define(LOST_HOLD, 15_000).
 -define(TIMES, [complete_until, acknowledged_until, followed_until, answered, counted, time]).
 
 %% The state is the time of the last report.
@@ -28,23 +33,40 @@ last_report() -> warren_agent_cache:get({replication, report}, #{replicas => #{}
 
 %% Says whether a region that could open at an epoch has yet to apply what the old primary changed before it
 %% closed. Later that would undo what applications have declared here. A silent primary is not waited for.
-%% HandingOver: the regions from which this one would take over by a switchover. The replica of such a region
-%% may be silent for seconds, while a large message is on its way.
--spec awaits_definitions(non_neg_integer(), HandingOver :: [binary()], integer()) -> boolean().
-awaits_definitions(Epoch, HandingOver, Now) ->
+%%
+%% heard: the regions from which this one would take over by a switchover. The replica of such a region may be
+%% silent for long, while a large message is on its way. lost: those that the stack declares lost. awaited:
+%% the old primary, until its restore begins. A plugin that has just started reports nothing of it.
+-spec awaits_definitions(non_neg_integer(), #{heard | lost | awaited => [binary()]}, integer()) -> boolean().
+awaits_definitions(Epoch, #{heard := Heard, lost := Lost, awaited := Awaited}, Now) ->
     Since = case warren_agent_cache:get({replication, hold}, none) of
-                {Epoch, Earlier, _} -> Earlier;
+                #{epoch := Epoch, since := Earlier} -> Earlier;
                 _ -> Now
             end,
-    Behind = #{Source => Replica
-               || Source := #{followed_until := Until} = Replica <- maps:get(replicas, last_report()),
-                  is_integer(Until), Until < Since},
-    Answering = [Source || Source := #{answered := Answered} <- Behind, Now - Answered < ?FAILOVER_HOLD],
+    #{replicas := Replicas} = last_report(),
+    Followed = #{Source => Until || Source := #{followed_until := Until} <- Replicas, is_integer(Until)},
+    Behind = [Source || Source := Until <- Followed, Until < Since],
+    Unknown = Awaited -- maps:keys(Followed),
+    Answering = [Source || Source := #{answered := Answered} <- maps:with(Behind, Replicas),
+                           Now - Answered < ?FAILOVER_HOLD],
+    IsHeard = fun(Source) -> lists:member(Source, Heard) end,
     Waited = abs(Now - Since),
-    Waits = (Waited < ?FAILOVER_HOLD andalso Answering =/= [])
-        orelse (Waited < ?SWITCHOVER_HOLD andalso maps:with(HandingOver, Behind) =/= #{}),
-    warren_agent_cache:put({replication, hold}, {Epoch, Since, Waits}),
-    Waits.
+    Wait = case {lists:any(IsHeard, lists:usort(Behind ++ Unknown) -- Lost), lists:any(IsHeard, Behind)} of
+               {true, _} -> unlimited;
+               {_, true} when Waited < ?LOST_HOLD -> limited;
+               _ when Waited < ?FAILOVER_HOLD, Answering =/= [] -> limited;
+               _ -> none
+           end,
+    warren_agent_cache:put({replication, hold}, #{epoch => Epoch, since => Since, wait => Wait}),
+    Wait =/= none.
+
+%% Returns the last answer for an epoch.
+-spec find_wait(non_neg_integer()) -> wait().
+find_wait(Epoch) ->
+    case warren_agent_cache:get({replication, hold}, none) of
+        #{epoch := Epoch, wait := Wait} -> Wait;
+        _ -> none
+    end.
 
 %% Says whether another region has told of changes of the stack that this one lacks.
 -spec is_outdated() -> boolean().
@@ -82,7 +104,12 @@ keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased}
                                            warren_agent_voter:last_sync_report())),
     warren_agent_streams:record_report(last_report(), Now),
     case warren_agent_cache:get({replication, hold}, none) of
-        {_, Since, true} when abs(Now - Since) < ?SWITCHOVER_HOLD -> warren_agent_worker:wake(warren_agent_fence);
+        %% Nobody can publish meanwhile. Most waits are short, and a long one needs the CPU.
+        #{wait := Wait, since := Since} when Wait =/= none, abs(Now - Since) < ?FAILOVER_HOLD ->
+            lists:foreach(fun warren_agent_worker:wake/1,
+                          [warren_agent_fence, warren_agent_promotion, ?MODULE]);
+        #{wait := Wait, since := Since} when Wait =/= none, abs(Now - Since) < ?LOST_HOLD ->
+            warren_agent_worker:wake(warren_agent_fence);
         _ -> ok
     end,
     Now;

@@ -17,7 +17,8 @@
 -type role() :: warren_agent_role:role().
 -type report() :: warren_agent_replication:report().
 
-%% Milliseconds for which a region waits at most. The plugin goes on after that.
+%% Milliseconds for which a region waits at most, after a switchover's definitions. The plugin goes on after
+%% that.
 -define(HOLD, 15_000).
 %% In the cache: the epoch and the boot in which the region could open, since when, and whether it waits.
 -define(KEY, opening).
@@ -67,8 +68,9 @@ is_prepared(_, _) -> false.
 %% Says whether a region that could open has to wait.
 -spec awaits_streams(role(), {none | journal(), Boot :: binary()}, integer()) -> boolean().
 awaits_streams({Epoch, Primary} = Role, {Journal, Boot}, Now) when is_binary(Primary) ->
+    IsFollowing = warren_agent_replication:find_wait(Epoch) =:= unlimited,
     Since = case warren_agent_cache:get(?KEY, none) of
-                #{epoch := Epoch, boot := Boot, since := Earlier} -> Earlier;
+                #{epoch := Epoch, boot := Boot, since := Earlier} when not IsFollowing -> Earlier;
                 _ -> Now
             end,
     Waits = not is_prepared(Role, Journal) andalso abs(Now - Since) < ?HOLD
@@ -91,9 +93,12 @@ add_opening(Directive, #{role := {Epoch, Region} = Role, region := Region, peers
     case not is_prepared(Role, Journal) andalso can_open(Status) of
         true ->
             From = hd([From || #{from := From} <- list_promotions(Journal)] ++ [Region]),
-            Directive#{opening => #{from => From, closed => is_closed(From, Epoch, Peers),
-                                    missed => Epoch - 1 - find_prepared(Journal),
-                                    rival => has_rival(Status, From)}};
+            Opening = #{from => From, closed => is_closed(From, Epoch, Peers),
+                        missed => Epoch - 1 - find_prepared(Journal), rival => has_rival(Status, From)},
+            Directive#{opening => case warren_agent_replication:find_wait(Epoch) of
+                                      none -> Opening;
+                                      Wait -> Opening#{following => Wait}
+                                  end};
         false -> Directive
     end;
 add_opening(Directive, _, _) -> Directive.

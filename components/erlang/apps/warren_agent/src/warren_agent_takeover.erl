@@ -9,10 +9,11 @@
 -export_type([view/0]).
 
 %% What the agent knows. since: when it became the active one; found: the cache's entries of roles;
-%% lost: regions that the stack declares lost at the present role.
+%% lost: regions that the stack declares lost at the present role; following: whether the region is closed
+%% until it has the old primary's last definitions.
 -type view() :: #{region := binary(), now := integer(), since := integer(), boot := binary(),
                   found := map(), lost := [binary()], request := none | warren_agent_journal:request(),
-                  replicas := warren_agent_handover:replicas()}.
+                  replicas := warren_agent_handover:replicas(), following => boolean()}.
 -type promotion() :: warren_agent_journal:promotion().
 %% Whether this region has all messages that the old primary had when it closed.
 -type readiness() :: caught_up | behind | unknown.
@@ -55,8 +56,13 @@ record_close(#{epoch := Epoch, from := From} = Promotion, #{found := Cached, now
     end.
 
 -spec decide_kind(promotion(), view()) -> wait | planned | failover.
-decide_kind(#{from := From, began := Began} = Promotion, #{now := Now, lost := Lost} = View) ->
-    Asked = maps:get(asked, Promotion, none),
+decide_kind(#{epoch := Epoch, from := From, began := Began} = Promotion,
+            #{now := Now, lost := Lost} = View) ->
+    %% `warren failover` ends a switchover that gets no further.
+    Asked = case View of
+                #{request := #{epoch := Epoch, kind := <<"failover">>}} -> <<"failover">>;
+                _ -> maps:get(asked, Promotion, none)
+            end,
     Silence = silence_ms(From, View),
     Gone = lists:member(From, Lost) andalso not is_heard(From, View),
     case assess_source(Promotion, View) of
@@ -66,6 +72,8 @@ decide_kind(#{from := From, began := Began} = Promotion, #{now := Now, lost := L
         behind when Gone -> failover;
         %% The command goes on to clear what the old primary holds, so a part of it is not enough.
         behind when Asked =:= <<"planned">> -> wait;
+        %% A failover would take the definitions as they are, and the rest never.
+        behind when map_get(following, View) -> wait;
         behind when Silence >= ?LOST_AFTER; Now - Began >= ?HANDOVER -> failover;
         behind -> wait
     end.

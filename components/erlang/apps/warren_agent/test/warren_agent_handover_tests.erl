@@ -32,7 +32,7 @@ a_replica_that_the_plugin_does_not_report_is_unknown_test() ->
 
 a_standby_follows_and_releases_and_restores_nothing_test() ->
     ?assertEqual(#{epoch => 1, restore => [], adopt => #{}, follow => ?E, release => true, open => false,
-                   promoting => []},
+                   promoting => [], switching => []},
                  direct(finding({1, ?E}, false, #{}), [])).
 
 a_primary_restores_from_every_region_that_is_not_heard_to_be_open_test() ->
@@ -143,3 +143,14 @@ replicas_are_links_on_the_pages_test() ->
                                               #{replicas => #{?N => replica(#{messages => 3})}}, #{}),
     ?assertMatch([#{link := <<"n">>, milliseconds := 500}], maps:get(links, Report)),
     ?assertMatch(#{peers := #{?N := true}, replication := #{replicas := #{?N := #{messages := 3}}}}, Report).
+
+only_a_switchover_from_a_region_that_is_or_was_heard_keeps_all_queues_in_order_test() ->
+    List = fun(Whose, IsHeard, Promotion) ->
+                   Finding = finding({2, Whose}, false, #{?E => #{heard => IsHeard, open => false}}),
+                   maps:get(switching, direct(Finding, [Promotion]))
+           end,
+    Waiting = #{from => ?E, state => <<"waiting">>, kind => <<"planned">>},
+    Restoring = (restoring())#{kind => <<"planned">>},
+    ?assertEqual([[?E], [?E], [], [], []],
+                 [List(?W, true, Waiting), List(?W, false, Restoring), List(?W, false, Waiting),
+                  List(?W, true, Restoring#{kind := <<"failover">>}), List(#{?E => ?W}, true, Restoring)]).

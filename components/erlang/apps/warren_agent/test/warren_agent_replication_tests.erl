@@ -49,9 +49,12 @@ a_fence_fails_with_the_plugin_and_does_not_ask_without_it_test() ->
 
 awaits(Replica, Now) -> awaits(Replica, [], Now).
 
-awaits(Replica, HandingOver, Now) ->
+awaits(Replica, Heard, Now) -> awaits(Replica, Heard, #{}, Now).
+
+awaits(Replica, Heard, More, Now) ->
     warren_agent_cache:put({replication, report}, #{replicas => #{?E => Replica}}),
-    warren_agent_replication:awaits_definitions(2, HandingOver, Now).
+    Regions = maps:merge(#{heard => Heard, lost => [], awaited => []}, More),
+    warren_agent_replication:awaits_definitions(2, Regions, Now).
 
 region_opens_with_the_last_definitions_or_after_a_short_wait_test() ->
     begin_agent(),
@@ -68,7 +71,18 @@ switchover_waits_for_definitions_that_travel_behind_a_large_message_test() ->
     ?assertNot(awaits(Behind, [<<"north">>], 13_000)),
     ?assertNot(awaits(Behind#{followed_until := 10_000}, [?E], 13_000)),
     ?assertNot(awaits(Behind#{followed_until := none}, [?E], 13_000)),
-    ?assertNot(awaits(Behind, [?E], 25_000)).
+    ?assert(awaits(Behind, [?E], 3_600_000)),
+    ?assertEqual([unlimited, none], [warren_agent_replication:find_wait(Epoch) || Epoch <- [2, 3]]).
+
+region_that_is_declared_lost_is_not_waited_for_without_a_limit_test() ->
+    begin_agent(),
+    Behind = #{followed_until => 4000, answered => 5000},
+    ?assertEqual([true, true, false],
+                 [awaits(Behind, [?E], #{lost => [?E]}, Now) || Now <- [10_000, 24_999, 25_000]]).
+
+switchover_waits_while_a_restarted_plugin_reports_nothing_test() ->
+    begin_agent(),
+    ?assertEqual([true, false], [awaits(#{}, Heard, #{awaited => [?E]}, 10_000) || Heard <- [[?E], []]]).
 
 a_report_wakes_the_fence_only_while_it_waits_for_definitions_test_() ->
     {spawn,

@@ -121,3 +121,12 @@ old_primary_counts_as_closed_only_at_the_new_epoch_test() ->
     ?assertEqual([true, false, false],
                  [maps:get(closed, ask((status(?ROLE, []))#{peers := #{?E => Peer}}, promoted()))
                   || Peer <- [Closed, Closed#{heard := false}, Closed#{role := {1, ?E}}]]).
+
+the_wait_for_streams_begins_when_a_switchovers_definitions_have_arrived_test() ->
+    begin_agent(#{streams => #{count => 1}}),
+    Follow = fun(Wait) -> warren_agent_cache:put({replication, hold}, #{epoch => 2, wait => Wait}) end,
+    Follow(unlimited),
+    ?assertEqual([true, true], [awaits(promoted(), <<"b">>, Now) || Now <- [0, 60_000]]),
+    ?assertMatch(#{following := unlimited}, ask(status(?ROLE, []), promoted())),
+    Follow(none),
+    ?assertEqual([true, false], [awaits(promoted(), <<"b">>, Now) || Now <- [74_999, 75_000]]).

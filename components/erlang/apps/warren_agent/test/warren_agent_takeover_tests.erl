@@ -34,6 +34,9 @@ a_promotion_waits_for_the_old_primary_unless_it_is_lost_test_() ->
              {failover, #{}, Silent, #{lost => [?E]}},
              {failover, #{}, LongSilent, #{}},
              {failover, #{began => 700_000}, Heard, #{}},
+             {wait, #{began => 700_000}, Heard, #{following => true}},
+             {failover, #{asked => <<"planned">>}, Heard,
+              #{following => true, request => #{epoch => 2, kind => <<"failover">>}}},
              {failover, #{asked => <<"failover">>}, Heard, #{}}]].
 
 a_planned_change_that_ends_as_a_failover_loses_its_id_test() ->

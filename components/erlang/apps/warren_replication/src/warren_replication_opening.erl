@@ -14,8 +14,10 @@
 -import(warren_replication_clock, [now_ms/0]).
 
 %% from: the old primary; this region if none is known. closed: whether the old primary has closed. The others
-%% are those of unseen(), which agents of 0.10.0 leave out.
--type opening() :: #{from := binary(), closed := boolean(), missed => non_neg_integer(), rival => boolean()}.
+%% are those of unseen(), which agents of 0.10.0 leave out. following: while the agent waits for the old
+%% primary's last definitions, whether that wait has a limit.
+-type opening() :: #{from := binary(), closed := boolean(), missed => non_neg_integer(), rival => boolean(),
+                     following => limited | unlimited}.
 -type unseen() :: warren_replication_placement:unseen().
 -type jump() :: {jump, Epoch :: non_neg_integer(), unseen()}.
 %% Brokers of 0.10.0 know only a jump of two elements.
@@ -31,7 +33,8 @@
 -define(INTERVAL, 25).
 -define(COUNT_EVERY, 1000).
 -define(TIMEOUT, 5000).
-%% Milliseconds for which the old primary's last messages are waited for; less than the agent waits.
+%% Milliseconds for which the old primary's last messages are waited for; less than the agent waits. They
+%% count from the end of an unlimited wait.
 -define(PATIENCE, 10_000).
 %% Streams at a time.
 -define(AT_ONCE, 32).
@@ -84,31 +87,40 @@ read_ends(Source) ->
          not is_map_key(ended, Stream), not is_map_key(orphaned, Stream)}.
 
 %% Returns whether the streams have all that the source has sent, and that is all that it had at a time.
+%% The last definitions may bring another stream, which has to be prepared too.
 -spec await_messages(binary(), false | integer(), Deadline :: integer()) -> boolean().
 await_messages(Source, Since, Deadline) ->
     Replica = warren_replication_status:read_fields({replica, Source}),
     HasArrived = Since =:= false orelse maps:get(complete_until, Replica, 0) >= Since,
     Waiting = [Id || Id := #{count := Count} <- warren_replication_store:inspect(list_queues, [Source]),
                      Count > 0, warren_replication_streams:is_stream(Id)],
-    case {HasArrived andalso Waiting =:= [], now_ms() < Deadline} of
+    Wait = maps:get(following, maps:get(opening, warren_replication_status:read_directive(), #{}), none),
+    HasFollowed = case Replica of
+                      #{followed_until := Until} when is_integer(Until), Until >= Since -> true;
+                      _ -> Wait =:= none
+                  end,
+    Next = case Wait of unlimited -> now_ms() + ?PATIENCE; _ -> Deadline end,
+    case {HasArrived andalso Waiting =:= [] andalso HasFollowed, now_ms() < Next} of
         {true, _} -> maps:get(unreadable, Replica, []) =:= [];
         {false, false} -> false;
         {false, true} ->
             timer:sleep(?INTERVAL),
-            await_messages(Source, Since, Deadline)
+            await_messages(Source, Since, Next)
     end.
 
 %% A stream without a leader gives out no offset, and is tried again for as long as the epoch lasts.
 -spec prepare_streams([stream()], jump(), ends()) -> ok.
 prepare_streams([], {jump, Epoch, _}, _) -> warren_replication_status:update(streams, #{prepared => Epoch});
 prepare_streams(Streams, {jump, Epoch, _} = Jump, Ends) ->
-    {Now, Later} = lists:split(min(?AT_ONCE, length(Streams)), Streams),
-    Results = warren_replication_parallel:map(fun(One) -> prepare_stream(One, Jump, Ends) end, Now, failed),
-    Failed = [Stream || {Stream, failed} <- lists:zip(Now, Results)],
-    _ = Failed =:= [] orelse timer:sleep(?INTERVAL),
     case warren_replication_role:read_epoch() > Epoch of
         true -> ok;
-        false -> prepare_streams(Later ++ Failed, Jump, Ends)
+        false ->
+            {Now, Later} = lists:split(min(?AT_ONCE, length(Streams)), Streams),
+            Prepare = fun(Stream) -> prepare_stream(Stream, Jump, Ends) end,
+            Results = warren_replication_parallel:map(Prepare, Now, failed),
+            Failed = [Stream || {Stream, failed} <- lists:zip(Now, Results)],
+            _ = Failed =:= [] orelse timer:sleep(?INTERVAL),
+            prepare_streams(Later ++ Failed, Jump, Ends)
     end.
 
 -spec prepare_stream(stream(), jump(), ends()) -> ok.

@@ -12,11 +12,12 @@
 %% follow: the primary, if this region is a standby. release: whether it is closed and serves nobody.
 %% open: whether applications can use it. promoting: the regions whose traffic it is taking over. Both are
 %% missing while that is unknown. sync_record: what the primary's agent knows (warren_replication_sync_state).
+%% switching: those of `promoting` that hand over in a switchover, in which each queue keeps its order.
 %% opening: the primary's streams have to be prepared (warren_replication_opening).
 -type directive() :: #{epoch := non_neg_integer(), restore := [binary()], adopt := #{binary() => binary()},
                        follow := none | binary(), release := boolean(), open => boolean(),
                        promoting => [binary()], sync_record => #{latest := _, recorded := boolean()},
-                       opening => warren_replication_opening:opening()}.
+                       switching => [binary()], opening => warren_replication_opening:opening()}.
 %% replicas: by region; warren_replication_machine:summarize/1, and what its workers have added.
 %% unreleased: how many messages that another region has restored are still in this one's queues, and when
 %% they were counted. streams: their `count`, the epoch for which they are `prepared`, their `mismatches`, and

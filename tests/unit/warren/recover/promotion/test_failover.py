@@ -110,6 +110,7 @@ def test_a_failover_killed_after_any_step_is_resumed(
     assert (before.done, before.epoch) == (True, 2)
     result, _ = _run(again, before)
     assert result.resumed
+    assert "primary since" not in result.summary, "this run has not seen when west opened"
     assert places["west"].puts == [
         "warren_promotion_request",
         "warren_role",
@@ -277,3 +278,17 @@ def test_invalid_regions_are_refused(
         Failover(KNOWN, to, lost, Path(), without)
     assert told.value.exit_code == 2
     assert places["west"].puts == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "opens", "expected"),
+    [("planned", False, True), ("planned", True, False), ("failover", False, False)],
+)
+def test_a_failover_takes_over_a_switchover_that_leaves_the_new_primary_closed(
+    places: dict[str, Place], kind: str, *, opens: bool, expected: bool
+) -> None:
+    west = places["west"]
+    west.parameters["warren_role"], west.opens = {"epoch": 2, "primary": "west"}, opens
+    west.promotions = [{"epoch": 2, "from": "east", "kind": kind, "state": "waiting"}]
+    failover = _failover()
+    assert failover.is_switchover_waiting(failover.run_preflight()) is expected
