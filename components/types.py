@@ -589,7 +589,7 @@ class ExclusionArgs(TypedDict, total=False):
 
 
 class OrderedQueuesArgs(TypedDict, total=False):
-    """Quorum queues that keep their order through a promotion."""
+    """Quorum queues that keep their order through a failover."""
 
     vhost: str | None
     """Their vhost, which the stack need not declare. By default all vhosts. Default: `None`."""
@@ -2269,10 +2269,10 @@ class DrArgs(TypedDict, total=False):
     """Queues and streams that are not replicated. Default: empty."""
 
     ordered: Sequence[OrderedQueuesArgs]
-    """Quorum queues that keep their order through every promotion: their publishers wait until the queue's
-    old messages are restored. Queues with a single active consumer do so without being listed; other
-    queues don't wait. The last messages of a lost region still come late, when it is back. It needs a
-    standby. Default: empty."""
+    """Quorum queues that keep their order through a failover: their publishers wait until the queue's old
+    messages are restored. Queues with a single active consumer do so without being listed, and in a
+    switchover all queues do. The last messages of a lost region still come late, when it is back. It
+    needs a standby. Default: empty."""
 
     synchronous: SynchronousArgs | None
     """Quorum queues that confirm a message only when a standby has it; off by default. It needs
@@ -2804,8 +2804,8 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
 
     accept_loss: Sequence[str]
     """What the next update may destroy, as its refusal names it: region/NAME, brokers/REGION,
-    series/REGION, vhost/NAME, messages/VHOST, volume/NAME, secret/NAME, lease/REGION, standby/REGION or
-    ca. Remove it after that update. Default: empty."""
+    series/REGION, vhost/NAME, messages/VHOST, volume/NAME, secret/NAME, lease/REGION, standby/REGION,
+    switchover/REGION or ca. Remove it after that update. Default: empty."""
 
     backup: BackupArgs | None
     """Scheduled backups, with `backup_password`. All members of a `Failover` need them. A cluster without
@@ -2942,10 +2942,10 @@ class FailoverKeywords(TypedDict, total=False):
     """Queues and streams that are not replicated. Default: empty."""
 
     ordered: Sequence[OrderedQueuesArgs]
-    """Quorum queues that keep their order through every promotion: their publishers wait until the queue's
-    old messages are restored. Queues with a single active consumer do so without being listed; other
-    queues don't wait. The last messages of a lost region still come late, when it is back. It needs a
-    standby. Default: empty."""
+    """Quorum queues that keep their order through a failover: their publishers wait until the queue's old
+    messages are restored. Queues with a single active consumer do so without being listed, and in a
+    switchover all queues do. The last messages of a lost region still come late, when it is back. It
+    needs a standby. Default: empty."""
 
     synchronous: SynchronousArgs | None
     """Quorum queues that confirm a message only when a standby has it; off by default. It needs
@@ -3260,8 +3260,8 @@ class EstateKeywords(TypedDict, total=False):
 
     accept_loss: Sequence[str]
     """What the next update may destroy, as its refusal names it: region/NAME, brokers/REGION,
-    series/REGION, vhost/NAME, messages/VHOST, volume/NAME, secret/NAME, lease/REGION, standby/REGION or
-    ca. Remove it after that update. Default: empty."""
+    series/REGION, vhost/NAME, messages/VHOST, volume/NAME, secret/NAME, lease/REGION, standby/REGION,
+    switchover/REGION or ca. Remove it after that update. Default: empty."""
 
     regions: Mapping[str, ExistingRegionArgs | AwsRegionArgs | AzureRegionArgs | GcpRegionArgs]
     """By name."""
@@ -3728,10 +3728,10 @@ class FailoverConfigKeywords(TypedDict, total=False):
     """Queues and streams that are not replicated. Default: empty."""
 
     ordered: Sequence[OrderedQueuesArgs]
-    """Quorum queues that keep their order through every promotion: their publishers wait until the queue's
-    old messages are restored. Queues with a single active consumer do so without being listed; other
-    queues don't wait. The last messages of a lost region still come late, when it is back. It needs a
-    standby. Default: empty."""
+    """Quorum queues that keep their order through a failover: their publishers wait until the queue's old
+    messages are restored. Queues with a single active consumer do so without being listed, and in a
+    switchover all queues do. The last messages of a lost region still come late, when it is back. It
+    needs a standby. Default: empty."""
 
     synchronous: SynchronousArgs | None
     """Quorum queues that confirm a message only when a standby has it; off by default. It needs

@@ -12,6 +12,7 @@ from warren.components.clouds.dns import Naming, NamingArgs
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.shared.context import Context
+from warren.components.state.switchover import hold_until_checked
 
 __all__ = ["Cloud", "build_cloud", "build_naming"]
 
@@ -30,4 +31,5 @@ def build_naming(
     opts: pulumi.ResourceOptions | None = None,
 ) -> Naming:
     """Creates the zone and its records, on the cloud that the settings name."""
+    opts = hold_until_checked(opts)
     return import_cloud_module(settings.cloud).build_dns_zone(name, settings, args, opts)

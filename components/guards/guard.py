@@ -122,6 +122,7 @@ def _guard(
         yield pulumi.ResourceOptions(transformations=None if owner else [_mark_block])
         return
     claims.accepted.update(accepted, settings.accept_loss)
+    claims.live_role = live_role
     peers = owner.member.peers if owner and owner.member else ()
     outage = declare_roles(settings.dr, context.prefix, peers, live_role[0] if live_role else 0)
     if outage.is_failover:

@@ -2,6 +2,7 @@
 
 A region's resources are registered only when the brokers of the region before it are ready. That is no
 dependency in the state: with one, `destroy --target-dependents` of a standby would take the primary along.
+In a switchover, the first region's turn comes when the next primary is ready.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.rules.automatic import MIN_BROKERS
 from warren.components.state.resources import (
     BROKERS,
+    SECRET,
     STATEFUL_SET,
     TOPOLOGY,
     DeployedResources,
@@ -25,6 +27,7 @@ from warren.components.state.resources import (
     ResourceKey,
     read_property,
 )
+from warren.components.state.switchover import wait_for_switchover_checks
 
 if TYPE_CHECKING:
     from pulumi_kubernetes.apps.v1 import StatefulSet
@@ -97,6 +100,10 @@ class Rollout:
             self._restarting[key] = region
             if key.name == f"{parent.name}-rollout":
                 self._jobs[region] = cast("Job", args.resource)
+        elif (key.type, key.name) == (SECRET, f"{parent.name}-estate"):  # it has the roles
+            checked = pulumi.Output.from_input(asyncio.ensure_future(self._wait_for_start()))
+            waiting = pulumi.ResourceOptions(depends_on=checked)
+            return pulumi.ResourceTransformationResult(args.props, args.opts.merge(waiting))
         # The topology waits too, or applications would get a password long before their brokers know it.
         elif parent.type != TOPOLOGY:
             return None
@@ -140,8 +147,12 @@ class Rollout:
         skipped = self._jobs.get(region) if region == self._promoted else None
         return [resource for resource in declared if resource is not skipped]
 
-    async def _wait_for_turn(self, region: str) -> Sequence[pulumi.Resource]:
+    async def _wait_for_start(self) -> Sequence[pulumi.Resource]:
         await self._scheduled
+        return await wait_for_switchover_checks()
+
+    async def _wait_for_turn(self, region: str) -> Sequence[pulumi.Resource]:
+        await self._wait_for_start()
         previous = self._previous.get(region)
         if previous is None or pulumi.runtime.is_dry_run():
             return []

@@ -68,6 +68,7 @@ from warren.components.state.resources import (
     is_namespace_or_marker,
     read_property,
 )
+from warren.components.state.switchover import may_switch_over, name_switchover_loss
 
 
 @dataclass(frozen=True)
@@ -281,6 +282,8 @@ class UpdateCheck:
         needed.update(
             f"brokers/{name}" for name in list_shrinking_regions(reachable, self._planned)
         )
+        if may_switch_over(self._context, self._settings.dr):
+            needed.add(name_switchover_loss(self._context, self._settings.dr))
         if self.authority is not None and get_root(self.authority) is None:
             needed.add("ca")  # the certificate is compared once it is known
         claims = get_claims()

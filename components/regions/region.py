@@ -43,6 +43,7 @@ from warren.components.roles.agent import (
 )
 from warren.components.roles.promotion import Promotion, needs_promotion
 from warren.components.roles.replication_plugin import replication_plugin
+from warren.components.roles.switchover import check_switchover
 from warren.components.settings import Settings
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.fence import (
@@ -262,6 +263,7 @@ class RegionResources:
             self.region, stack, peers, self.cloud, self.broker, self._in_namespace
         )
         if needs_promotion(self.region, stack.settings.dr):
+            check_switchover(self.context, stack.settings, self._promotion_options)
             get_claims().create_last(lambda: self._create_promotion(stack.settings))
 
     def _create_promotion(self, settings: Settings) -> None:
@@ -273,10 +275,13 @@ class RegionResources:
         elif self.broker.certificate.is_ending:
             # That Job is tried again until the brokers have read their new certificate.
             after = [self.services.topology.job]
+        Promotion(name, self.context, settings, after, self._promotion_options)
+
+    @property
+    def _promotion_options(self) -> pulumi.ResourceOptions:
         # As a ConfigMap's child it is not among the cluster's resources that `depends_on` waits for. A vhost
         # may wait for those, and this may wait for the vhosts. That ConfigMap waits only for the namespace.
-        own = pulumi.ResourceOptions(parent=self.agent.configuration)
-        Promotion(name, self.context, settings, after, self.added_options.merge(own))
+        return self.added_options.merge(pulumi.ResourceOptions(parent=self.agent.configuration))
 
     @property
     def endpoint(self) -> Endpoint[pulumi.Input[str]]:

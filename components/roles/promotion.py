@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import textwrap
 from collections.abc import Mapping, Sequence
-from typing import cast
+from typing import Literal, cast
 
 import pulumi
 from pulumi_kubernetes import batch, core, meta
@@ -22,7 +22,6 @@ from warren.components.hold.purposes import Purpose, add_purpose
 from warren.components.rabbitmq.broker.job_pod import RETRIED, URGENT_CPU
 from warren.components.rabbitmq.broker.names import PRIMARY_PORT, BrokerNames
 from warren.components.settings import Settings
-from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.shared.context import Context
@@ -34,12 +33,15 @@ from warren.components.state.receipts import RECEIPT, build_receipt, read_receip
 from warren.components.state.resources import JOB, PROMOTION, ResourceKey
 from warren.components.topology.job import build_job_spec, mount_annotation
 
+type Step = Literal["switchover", "promotion"]
+
 _JOB = Workload("rabbitmq", "promotion")
-MODULES = [
-    f"warren_topology_{name}.erl"
-    for name in ("reconcile", "promotion", "document", "http", "log", "terms")
-]
-"""The part of the topology Job's program that a promotion needs. Each module delays it, to be compiled."""
+
+
+def list_modules(step: Step) -> list[str]:
+    """Returns the part of the topology Job's program that a step needs, and compiles at its start."""
+    names = ("reconcile", step, "document", "http", "log", "terms")
+    return [f"warren_topology_{name}.erl" for name in names]
 
 
 def needs_promotion(region: str, dr: Dr) -> bool:
@@ -47,8 +49,72 @@ def needs_promotion(region: str, dr: Dr) -> bool:
     return region == dr.primary and region in fenced_regions(dr) and (dr.epoch > 1 or bool(dr.lost))
 
 
-class Promotion(pulumi.ComponentResource):
-    """The Job in the declared primary.
+class PromotionStep(pulumi.ComponentResource):
+    """A Job in the declared primary, with its own program."""
+
+    def __init__(
+        self, name: str, context: Context, settings: Settings, opts: pulumi.ResourceOptions
+    ) -> None:
+        super().__init__(PROMOTION, name, None, add_purpose(opts, Purpose.NEEDED))
+        self._name_in_state = name
+        self._dr = settings.dr
+        self._region = context.resource_name(settings.dr.primary)
+        self._broker = settings.regions[settings.dr.primary].broker
+        self._names = BrokerNames(context.namespace)
+        self._labels = _JOB.labels(context, settings.dr.primary)
+
+    def create_job(
+        self, step: Step, document: str, after: Sequence[pulumi.Resource]
+    ) -> tuple[batch.v1.Job | None, pulumi.Input[str]]:
+        """Returns the Job and its receipt. A Job that has had this document, and has vanished, stays away."""
+        name = f"{self._region}-{step}"
+        earlier = read_receipt(get_known_state(), PROMOTION, self._name_in_state) or ""
+        files = pack_erlang_program("warren_topology", only=list_modules(step))
+        program = self._name_object(step, json.dumps(files))
+        code = core.v1.ConfigMap(
+            name,
+            metadata=self._build_metadata(program),
+            data=files,
+            opts=pulumi.ResourceOptions(parent=self, delete_before_replace=True),
+        )
+        if (
+            earlier == document
+            and ResourceKey((PROMOTION, JOB), name) not in get_known_state().objects
+        ):
+            return None, earlier
+        spec = build_job_spec(
+            self._broker,
+            self._names,
+            self._labels,
+            mount_annotation(ROLES_ANNOTATION),
+            {ROLES_ANNOTATION: document},
+            program=program,
+            cpu=URGENT_CPU,
+        )
+        spec.backoff_limit = 0  # a refusal is final, and somebody waits for the answer
+        job = batch.v1.Job(
+            name,
+            metadata=self._build_metadata(self._name_object(step, program + document), RETRIED),
+            spec=hold_job_pod(self._region, spec),
+            opts=pulumi.ResourceOptions(
+                parent=self, depends_on=[code, *after], delete_before_replace=True
+            ),
+        )
+        return job, build_receipt(job, document, earlier)
+
+    def _name_object(self, step: Step, content: str) -> str:
+        return f"{self._names.name}-{step}-{compute_digest(content)}"
+
+    def _build_metadata(
+        self, name: str, annotations: Mapping[str, str] | None = None
+    ) -> meta.v1.ObjectMetaArgs:
+        return meta.v1.ObjectMetaArgs(
+            name=name, namespace=self._names.namespace, labels=self._labels, annotations=annotations
+        )
+
+
+class Promotion(PromotionStep):
+    """The Job that declares the roles.
 
     Args:
         after: all that the region needs before it opens.
@@ -62,63 +128,9 @@ class Promotion(pulumi.ComponentResource):
         after: Sequence[pulumi.Resource],
         opts: pulumi.ResourceOptions,
     ) -> None:
-        super().__init__(PROMOTION, name, None, add_purpose(opts, Purpose.NEEDED))
-        self._name_in_state = name
-        self._dr = settings.dr
-        self._names = BrokerNames(context.namespace)
-        self._labels = _JOB.labels(context, settings.dr.primary)
-        earlier = read_receipt(get_known_state(), PROMOTION, name) or ""
-        job = self._create_job(settings.regions[settings.dr.primary].broker, after, earlier)
-        receipt = earlier if job is None else build_receipt(job, _render_roles(self._dr), earlier)
+        super().__init__(name, context, settings, opts)
+        job, receipt = self.create_job("promotion", _render_roles(self._dr), after)
         self.register_outputs({RECEIPT: receipt, **self._summarize_failover(job)})
-
-    def _create_job(
-        self, broker: Broker, after: Sequence[pulumi.Resource], receipt: str
-    ) -> batch.v1.Job | None:
-        """Creates the Job, unless it has declared these roles, and has vanished since."""
-        name = f"{self._name_in_state}-promotion"
-        files = pack_erlang_program("warren_topology", only=MODULES)
-        program = self._name_object(json.dumps(files))
-        code = core.v1.ConfigMap(
-            name,
-            metadata=self._build_metadata(program),
-            data=files,
-            opts=pulumi.ResourceOptions(parent=self, delete_before_replace=True),
-        )
-        document = _render_roles(self._dr)
-        if (
-            receipt == document
-            and ResourceKey((PROMOTION, JOB), name) not in get_known_state().objects
-        ):
-            return None
-        spec = build_job_spec(
-            broker,
-            self._names,
-            self._labels,
-            mount_annotation(ROLES_ANNOTATION),
-            {ROLES_ANNOTATION: document},
-            program=program,
-            cpu=URGENT_CPU,
-        )
-        spec.backoff_limit = 0  # a passed epoch is final, and somebody waits for the answer
-        return batch.v1.Job(
-            name,
-            metadata=self._build_metadata(self._name_object(program + document), RETRIED),
-            spec=hold_job_pod(self._name_in_state, spec),
-            opts=pulumi.ResourceOptions(
-                parent=self, depends_on=[code, *after], delete_before_replace=True
-            ),
-        )
-
-    def _name_object(self, content: str) -> str:
-        return f"{self._names.name}-promotion-{compute_digest(content)}"
-
-    def _build_metadata(
-        self, name: str, annotations: Mapping[str, str] | None = None
-    ) -> meta.v1.ObjectMetaArgs:
-        return meta.v1.ObjectMetaArgs(
-            name=name, namespace=self._names.namespace, labels=self._labels, annotations=annotations
-        )
 
     def _summarize_failover(self, job: batch.v1.Job | None) -> dict[str, pulumi.Input[str]]:
         """Exports the summary, and returns the component's outputs.

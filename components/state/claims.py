@@ -34,6 +34,8 @@ class Claims:
     Attributes:
         urns: the deployed resources that a component of the program answers for.
         accepted: the entries of all components' `accept_loss`.
+        live_role: the epoch and its primary in the running stack, if a command has asked it.
+        switchover_checks: whether each region that this update would switch over to is ready.
         undecided: those entries of which only the program's end shows whether they are needed.
         refusal: why the update was refused. Components that have not been registered yet then never are.
         additions: the children of the program's vhosts and links.
@@ -46,6 +48,8 @@ class Claims:
 
     urns: set[str] = field(default_factory=set[str])
     accepted: set[str] = field(default_factory=set[str])
+    live_role: tuple[int, str] | None = None
+    switchover_checks: dict[str, pulumi.Output[bool]] = field(default_factory=dict)
     undecided: set[str] = field(default_factory=set[str])
     refusal: Exception | None = None
     additions: list[pulumi.Resource] = field(default_factory=list[pulumi.Resource])

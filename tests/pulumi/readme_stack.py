@@ -46,7 +46,8 @@ def start_team(directory: Path) -> Generator[Team]:
         team = Team(directory, lab)
         team.environment |= {"PULUMI_SKIP_CONFIRMATIONS": "true", **checkpoints.AFTER_EACH_STEP}
         stack_file = build_stack_file(lab.kubeconfig)
-        (team.directory / "Pulumi.shop.yaml").write_text(stack_file)
+        team.file = team.directory / "Pulumi.shop.yaml"
+        team.file.write_text(stack_file)
         yield team
     finally:
         lab.down()

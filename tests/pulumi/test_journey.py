@@ -28,6 +28,16 @@ pytestmark = [
 
 UP = "pulumi up --skip-preview"
 
+# A client's declaration would be converted to a quorum queue.
+FILL_CLASSIC_QUEUE = """
+Type = [{<<"x-queue-type">>, longstr, <<"classic">>}],
+rabbit_amqqueue:declare(rabbit_misc:r(<<"shop">>, queue, <<"local">>), true, false, Type, none, <<"test">>),
+Exchange = rabbit_misc:r(<<"shop">>, exchange, <<>>),
+Content = rabbit_basic:build_content(rabbit_basic:properties([]), <<"stranded">>),
+{ok, Message} = mc_amqpl:message(Exchange, <<"local">>, Content),
+[rabbit_queue_type:publish_at_most_once(Exchange, Message) || _ <- lists:seq(1, 100)], ok.
+"""
+
 
 @pytest.fixture(scope="module")
 def team(tmp_path_factory):
@@ -58,6 +68,25 @@ def test_an_edit_is_previewed_and_reaches_the_brokers(team):
     team.run(UP)
     for region in team.outputs.regions:
         assert "invoices" in run_in_broker(team, region, "rabbitmqctl", "list_queues", "-p", "shop")
+
+
+def test_a_switchover_that_would_strand_messages_fails_and_changes_no_role(team):
+    def list_obstacles():
+        return [item["text"] for item in team.replica("west", "east").get("obstacles", ())]
+
+    reason = "unprotected: shop/local: 100 messages"
+    run_in_broker(team, "east", "rabbitmqctl", "eval", FILL_CLASSIC_QUEUE)
+    poll_until(lambda: reason in str(list_obstacles()), list_obstacles)
+    with team.change_config({"dr.primary": "west", "dr.standby[0]": "east", "dr.epoch": 2}):
+        said = " ".join(team.run(UP, code=None).split())
+    assert reason in said
+    assert "switchover/west" in said
+    for region in team.outputs.regions:
+        role = team.fence(region)
+        assert (role["primary"], role["epoch"], role["declared_epoch"]) == ("east", 1, 1)
+    run_in_broker(team, "east", "rabbitmqctl", "delete_queue", "-p", "shop", "local")
+    team.run(UP)
+    poll_until(lambda: not list_obstacles(), list_obstacles)
 
 
 def test_the_failover_opens_west_with_what_was_replicated(team, confirmed):

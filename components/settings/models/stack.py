@@ -99,7 +99,8 @@ _MIN_VALIDITY_MS = 3_600_000
 
 def _validate_loss_name(name: str) -> str:
     if not re.fullmatch(
-        "ca|(region|brokers|series|untested|vhost|messages|volume|secret|lease|standby)/.+", name
+        "ca|(region|brokers|series|untested|vhost|messages|volume|secret|lease|standby|switchover)/.+",
+        name,
     ):
         raise ValueError(
             f"'{name[:60]}' names no loss; copy the name from the refusal, such as region/west"
@@ -163,7 +164,7 @@ class Settings(Model):
         default_factory=list[str],
         description="What the next update may destroy, as its refusal names it: region/NAME, brokers/REGION, "
         "series/REGION, vhost/NAME, messages/VHOST, volume/NAME, secret/NAME, lease/REGION, "
-        "standby/REGION or ca. Remove it after that update.",
+        "standby/REGION, switchover/REGION or ca. Remove it after that update.",
     )
     regions: dict[Label, Region] = Field(min_length=1, description="By name.")
     links: list[Link] = Field(

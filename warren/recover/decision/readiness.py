@@ -6,12 +6,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from warren.components.shared.stack_outputs import LinkOutputs
+from warren.project.printable import escape_controls
 from warren.recover.detection import agent_reports, roles
 from warren.recover.detection.replicas import Replica, is_replicated, read_replica
 from warren.recover.detection.unprotected import (
+    LEFT_OUT,
+    Inventory,
     UnprotectedQueue,
     find_inventory,
-    list_obstacles,
 )
 
 UNFENCED = (
@@ -63,13 +65,10 @@ def assess_readiness(
 def assess_replica(region: str, primary: str, states: agent_reports.States) -> Readiness:
     """Assesses whether a standby can replace the primary by its replica."""
     replica = read_replica(states.get(region), primary)
-    reasons = list(replica.list_gaps(primary))
+    inventory = find_inventory(primary, region, states)
+    reasons, obstacles = _list_obstacles(replica, primary, inventory)
     if not replica.failure and roles.parse_role(states.get(region)) is None:
         reasons.append(UNFENCED)
-    if "definitions" in replica.errors:
-        reasons.append(f"a definition does not follow: {replica.errors['definitions']}")
-    inventory = find_inventory(primary, region, states)
-    obstacles = list_obstacles(inventory, primary)
     return Readiness(
         ready=not reasons and not obstacles,
         reasons=[*reasons, *obstacles],
@@ -81,3 +80,27 @@ def assess_replica(region: str, primary: str, states: agent_reports.States) -> R
         copies_ready=not reasons,
         replica=replica,
     )
+
+
+def _list_obstacles(
+    replica: Replica, primary: str, inventory: Inventory | None
+) -> tuple[list[str], list[str]]:
+    """Returns what the agents find wrong with the replica, and the primary's unprotected messages.
+
+    An unfinished handover is left out: it harms no failover, and a switchover has a step that waits for it.
+    """
+    if replica.obstacles is not None:
+        texts = [(item["kind"], escape_controls(item["text"])) for item in replica.obstacles]
+        return (
+            [text for kind, text in texts if kind not in ("unprotected", "handover")],
+            [text for kind, text in texts if kind == "unprotected"],
+        )
+    # The agents are silent, or of 0.11.0, which reports only facts.
+    gaps = list(replica.list_gaps(primary))
+    if "definitions" in replica.errors:
+        gaps.append(f"a definition does not follow: {replica.errors['definitions']}")
+    queues = inventory.nonempty_queues if inventory else []
+    unprotected = [f"unprotected: {item.describe()}" for item in queues if item.reason != LEFT_OUT]
+    if inventory is None or inventory.is_stale:
+        unprotected.append(f"which messages of {primary} are unprotected is unknown")
+    return gaps, unprotected

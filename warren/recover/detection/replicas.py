@@ -40,6 +40,8 @@ class Replica:
         dropped: all messages that were ever dropped from it at their queues' length limits.
         notices: the last event of each kind within a day: `rewound`, `dropped` or `forwarded`.
         outdated: whether this region lacks something that the stack has declared in the other one.
+        obstacles: why this region is not ready for a switchover (`warren_agent_readiness.erl`); None from
+            agents of 0.11.0.
     """
 
     failure: str = ""
@@ -58,6 +60,7 @@ class Replica:
     dropped: int = 0
     notices: Sequence[JsonMapping] = ()
     outdated: bool = False
+    obstacles: Sequence[JsonMapping] | None = None
 
     def list_gaps(self, source: str) -> Iterator[str]:
         """Yields why it lacks more than the last moment of a region's messages."""

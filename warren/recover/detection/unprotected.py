@@ -142,28 +142,6 @@ def _parse_inventory(summary: JsonMapping | None, now: int | None) -> Inventory 
     )
 
 
-def list_obstacles(inventory: Inventory | None, source: str) -> list[str]:
-    """Returns why a standby can't be said to have all messages of `source`, by that region's inventory.
-
-    What the stack leaves out on purpose is no obstacle.
-    """
-    if inventory is None:
-        return [
-            f"which messages of {source} are unprotected is unknown: its agents have not reported a count "
-            "(they may have just started)"
-        ]
-    found = [item for item in inventory.nonempty_queues if item.reason != LEFT_OUT]
-    reasons = [f"unprotected: {item.describe()}" for item in found[:SHOWN]]
-    if len(found) > SHOWN:
-        reasons.append(f"unprotected: {describe_total(found[SHOWN:])}")
-    if inventory.is_stale:
-        reasons.append(
-            f"the last count of the messages of {source} that are unprotected is "
-            f"{inventory.age_seconds:.0f} s old"
-        )
-    return reasons
-
-
 def describe_total(queues: Sequence[UnprotectedQueue]) -> str:
     """Returns the messages of some queues, with the first names."""
     messages = sum(item.messages for item in queues)

@@ -8,7 +8,6 @@ import pytest
 
 from tests.unit.warren.recover.fake_stack import fake_stack
 from tests.unit.warren.recover.places import unprotected
-from warren.recover.detection.unprotected import list_obstacles, read_received_inventory
 from warren.recover.promotion import closed_region
 
 __all__ = ["fake_stack"]
@@ -51,17 +50,6 @@ def test_empty_or_excluded_queues_leave_the_standby_ready(fake_stack, queue, rea
     west = status["failover"]["west"]
     assert west["ready"] is ready
     assert said in str(status["notes"] if ready else west["reasons"])
-
-
-def test_an_old_count_and_queues_without_names_are_obstacles():
-    more = [{"reason": "classic", "queues": 30, "messages": 7, "unexamined": 0}]
-    summary = {"at": 1_000, "queues": [], "more": more}
-    found = read_received_inventory(
-        {"inventories": {"east": summary}, "told": {"east": 61_000}}, "east"
-    )
-    first, second = list_obstacles(found, "east")
-    assert "30 more queues: 7 messages" in first
-    assert "60 s old" in second
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,7 @@
 %% What a failover to one standby would not carry, bounded for a page or a message to that standby. Pure.
 -module(warren_agent_inventory_summary).
 
--export([summarize/3, decode/1, totals_by_reason/1]).
+-export([summarize/3, drop_names/1, decode/1, totals_by_reason/1]).
 
 -export_type([row/0, summary/0]).
 
@@ -25,6 +25,10 @@ summarize(At, Rows, MaxNamed) ->
       more => [#{reason => Reason, queues => length(Group), messages => sum_column(messages, Group),
                  unexamined => sum_column(unexamined, Group)}
                || {Reason, _} := Group <- maps:iterator(Groups, ordered)]}.
+
+-spec drop_names(summary()) -> summary().
+drop_names(#{at := At, queues := Named, more := More} = Summary) ->
+    Summary#{queues := [], more := maps:get(more, summarize(At, Named, 0)) ++ More}.
 
 %% Another region would drop the whole summary for one name that is too long.
 -spec fit_names(row()) -> row().

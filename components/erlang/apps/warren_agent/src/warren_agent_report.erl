@@ -17,7 +17,8 @@ collect(Name, Now) ->
     Cached = warren_agent_cache:entries_of_kinds([watermark, beat, told, listening]),
     Config = warren_agent_config:current(),
     Built = build(Config, warren_agent_node:status(), Cached, Now),
-    (add_replicas(Built, Config, warren_agent_replication:last_report(), Cached))
+    Inventories = warren_agent_inventory:received_summaries(),
+    (add_replicas(Built#{inventories => Inventories}, Config, warren_agent_replication:last_report(), Cached))
         #{name => Name,
           placement => #{machine => read_variable("WARDEN_MACHINE"), zone => read_variable("WARDEN_ZONE")},
           %% Every agent reports those of its own broker.
@@ -34,7 +35,6 @@ collect(Name, Now) ->
           fence => warren_agent_fence:status(), fence_failure => warren_agent_fence:last_failure(),
           promotions => warren_agent_promotion:promotions(), automatic => warren_agent_voter:last_report(),
           inventory => warren_agent_inventory:current(),
-          inventories => warren_agent_inventory:received_summaries(),
           intake => warren_agent_publish_counter:published_while_closed(),
           failures => #{Worker => Count
                         || {_, Worker} := Count <- warren_agent_cache:entries_of_kind(failures)},
@@ -67,14 +67,22 @@ build(#{region := Region} = Config, Node, Cached, Now) ->
           report().
 add_replicas(#{node := #{active := true}, links := Links, peers := Peers, now := Now} = Report,
              #{replication := _} = Config, #{replicas := Replicas} = Replication, Cached) ->
-    Heard = fun(Source) -> maps:get(arrived, maps:get({told, Source}, Cached, #{}), none) end,
-    Described = #{Source => warren_agent_handover:describe_replica(One, Heard(Source), Now)
-                  || Source := One <- Replicas},
+    Described = #{Source => describe_replica(Source, Replication, Cached, Report) || Source := _ <- Replicas},
     Report#{links := Links ++ warren_agent_lag:replica_lags(Config, Replicas, Now),
             peers := maps:merge_with(fun(_, One, Other) -> One orelse Other end, Peers,
                                      warren_agent_lag:replica_liveness(Config, Replicas, Now)),
             replication => Replication#{replicas := Described}};
 add_replicas(Report, _, _, _) -> Report.
+
+-spec describe_replica(binary(), warren_agent_replication:report(), Cached :: map(), report()) -> map().
+describe_replica(Source, #{replicas := Replicas} = Replication, Cached,
+                 #{region := Region, now := Now} = Report) ->
+    Message = maps:get({told, Source}, Cached, #{}),
+    Heard = maps:get(arrived, Message, none),
+    Replica = warren_agent_handover:describe_replica(maps:get(Source, Replicas), Heard, Now),
+    Facts = #{region => Region, message => Message, unreleased => maps:get(unreleased, Replication, #{}),
+              inventory => maps:get(Source, maps:get(inventories, Report, #{}), none)},
+    Replica#{obstacles => warren_agent_readiness:list_obstacles(Source, Replica, Facts)}.
 
 %% This region's queues.
 -spec queue_rows(map(), integer()) -> [map()].

@@ -9,12 +9,13 @@
 %% brokers; boot: of its brokers (warren_agent_role:memory()); heard: the boots of other regions that it heard
 %% last. A region that finds its own boot there knows that the message was sent after its brokers had started.
 %% inventory: by standby, what a failover to it would not carry.
+%% restoring: the regions of which the sender may have messages left to restore.
 %% voter: with dr.automatic, the sender's part in it.
 %% sequence: names one run of the sending agent, and a number that grows with each of its messages.
 -type message() :: #{source := binary(), time := integer(), role := warren_agent_role:role(),
                      open := boolean(), boot := binary(), heard := #{binary() => binary()},
                      inventory => #{binary() => warren_agent_inventory_summary:summary()},
-                     voter => warren_agent_ballot:statement(),
+                     restoring => [binary()], voter => warren_agent_ballot:statement(),
                      sequence => #{sender := binary(), number := integer()}}.
 
 %% The least `max_message_size` that a stack can have.
@@ -28,13 +29,20 @@ encode(#{role := Role} = Message) ->
     Fields = maps:merge((maps:remove(role, Message))#{v => 1}, warren_agent_role:to_fields(Role)),
     iolist_to_binary(warren_agent_text:encode_json(Fields)).
 
-%% Leaves out the inventory if the brokers would refuse the message, since applications choose its names.
+%% Leaves out the inventory's names if the brokers would refuse the message, since applications choose them.
+%% If that is not enough, it leaves out the inventory.
 -spec encode_within(message(), fun(() -> MaxBytes :: non_neg_integer())) -> binary().
 encode_within(Message, ReadLimit) ->
     Whole = encode(Message),
-    case byte_size(Whole) =< ?SMALLEST_LIMIT orelse byte_size(Whole) =< ReadLimit() of
-        true -> Whole;
-        false -> encode(maps:remove(inventory, Message))
+    case byte_size(Whole) =< ?SMALLEST_LIMIT orelse ReadLimit() of
+        Limit when Limit =:= true; byte_size(Whole) =< Limit -> Whole;
+        Limit ->
+            Sums = #{Standby => warren_agent_inventory_summary:drop_names(Summary)
+                     || Standby := Summary <- maps:get(inventory, Message, #{})},
+            case encode(Message#{inventory => Sums}) of
+                Short when byte_size(Short) =< Limit -> Short;
+                _ -> encode(maps:remove(inventory, Message))
+            end
     end.
 
 %% An error for a message of another version.
@@ -63,6 +71,7 @@ from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time, <<"open">>
     Sequence = #{sequence => #{sender => Sender, number => Number}
                  || #{<<"sequence">> := #{<<"sender">> := Sender, <<"number">> := Number}} <- [Json],
                     is_binary(Sender), is_integer(Number)},
-    Optional = lists:foldl(fun maps:merge/2, Sequence, [Inventory, Voter]),
+    Restoring = #{restoring => Regions || #{<<"restoring">> := [_ | _] = Regions} <- [Json]},
+    Optional = lists:foldl(fun maps:merge/2, Sequence, [Inventory, Voter, Restoring]),
     Optional#{source => Source, time => Time, role => Role, open => Open, boot => Boot,
               heard => #{Region => PeerBoot || Region := PeerBoot <- Heard, is_binary(PeerBoot)}}.

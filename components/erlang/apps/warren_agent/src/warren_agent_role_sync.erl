@@ -61,10 +61,13 @@ read_status(_, _) -> warren_agent_fence:status().
 build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region := Region}, Now, Broker) ->
     Inventory = #{inventory => All || All <- [warren_agent_inventory:summaries(?MAX_NAMED)], All =/= #{}},
     Voter = #{voter => Statement || #{} = Statement <- [warren_agent_voter:statement()]},
+    #{replicas := Replicas} = warren_agent_replication:last_report(),
+    Restoring = #{restoring => Regions
+                  || [_ | _] = Regions <- [warren_agent_readiness:list_restoring(Replicas, Now)]},
     Sequence = #{sender => warren_agent_cache:get(role_sender, <<>>),
                  number => erlang:unique_integer([monotonic, positive])},
     warren_agent_role_message:encode_within(
-      (maps:merge(Inventory, Voter))
+      (maps:merge(Inventory, maps:merge(Restoring, Voter)))
           #{source => Region, time => Now, role => Role, open => Open, boot => Boot,
             sequence => Sequence,
             heard => #{Source => PeerBoot

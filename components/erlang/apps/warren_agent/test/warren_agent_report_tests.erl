@@ -22,7 +22,8 @@ west(Active) ->
         #{name => 'warden@a', feeds => [Feed || Active], fence => off,
           fence_failure => none, members => #{{<<"shop">>, <<"orders.work">>} => 3 || true <- [Active]},
           inventory => #{<<"east">> => #{at => 94_000, rows => [Tasks]} || true <- [Active]},
-          inventories => #{<<"east">> => #{at => 93_000, queues => [Tasks#{messages := 100}], more => []}},
+          inventories => #{<<"east">> => #{at => 93_000, more => [],
+                                         queues => [Tasks#{messages := 100, reason := <<"classic">>}]}},
           intake => 7, drilled => unknown, failures => #{warren_agent_watermark_poller => 2},
           certificates => [{<<"server">>, 1_900_000_000}], sent => 3, received => 4,
           turns => #{warren_agent_watermark_poller => 12}, memory => 1000, processor => 2500}.

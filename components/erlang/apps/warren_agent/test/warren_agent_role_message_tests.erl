@@ -38,5 +38,12 @@ names_do_not_make_the_role_too_large_for_the_brokers_test() ->
     Row = #{vhost => <<"shop">>, queue => <<0:255/unit:8>>, reason => classic, messages => 3, unexamined => 0},
     Message = (told())#{inventory => #{<<"east">> => warren_agent_inventory_summary:summarize(4, [Row], 20)}},
     Encode = fun(Limit) -> warren_agent_role_message:encode_within(Message, fun() -> Limit end) end,
-    ?assertEqual({ok, told()}, warren_agent_role_message:decode(Encode(1024))),
-    ?assertMatch({ok, #{inventory := _}}, warren_agent_role_message:decode(Encode(4096))).
+    ?assertEqual({ok, told()}, warren_agent_role_message:decode(Encode(100))),
+    ?assertMatch({ok, #{inventory := #{<<"east">> := #{queues := [], more := [#{messages := 3}]}}}},
+                 warren_agent_role_message:decode(Encode(1024))),
+    ?assertMatch({ok, #{inventory := #{<<"east">> := #{queues := [_]}}}},
+                 warren_agent_role_message:decode(Encode(4096))).
+
+a_message_names_the_regions_that_its_sender_still_restores_test() ->
+    Message = (told())#{restoring => [<<"east">>]},
+    ?assertEqual({ok, Message}, warren_agent_role_message:decode(warren_agent_role_message:encode(Message))).

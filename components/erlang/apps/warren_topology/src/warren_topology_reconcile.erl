@@ -34,7 +34,8 @@ main(_) ->
 run(Client, Body, Pause) ->
     warren_topology_http:wait_until_up(Client),
     case json:decode(Body) of
-        %% The promotion's job has only the modules that `components/roles/promotion.py` lists.
+        %% These two jobs have only the modules that `components/roles/promotion.py` lists.
+        #{<<"switchover">> := Declared} -> warren_topology_switchover:await_readiness(Client, Declared);
         #{<<"promotion">> := Declared} -> warren_topology_promotion:complete(Client, Declared);
         #{<<"owner">> := Owner} = Whole ->
             Document = warren_topology_rings:add_twins(Client, maps:remove(<<"owner">>, Whole)),

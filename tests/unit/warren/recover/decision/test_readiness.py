@@ -35,6 +35,7 @@ def test_ready_standby_reports_loss_and_repeat_seconds() -> None:
         ({}, {"inventories": {}}, "which messages of east are unprotected is unknown"),
         ({"complete_until": None}, {}, "the replica of east is not complete yet"),
         ({"behind_seconds": 30}, {}, "30 s behind"),
+        ({}, {"told": {"east": 160_000}}, "which messages of east are unprotected is unknown"),
     ],
 )
 def test_each_obstacle_is_given_as_a_reason(
@@ -43,6 +44,14 @@ def test_each_obstacle_is_given_as_a_reason(
     found = _assess(replica, **more)
     assert not found.ready
     assert [reason in text for text in found.reasons] == [True]
+
+
+def test_the_agents_obstacles_are_the_reasons_but_for_a_handover_that_the_command_waits_for() -> (
+    None
+):
+    obstacles = [{"kind": kind, "text": f"{kind}\x1b"} for kind in ("unprotected", "handover")]
+    found = _assess({"obstacles": obstacles, "behind_seconds": 30})
+    assert (found.ready, found.copies_ready, found.reasons) == (False, True, ["unprotected\\x1B"])
 
 
 def test_the_estimated_loss_does_not_grow_after_the_last_heartbeat() -> None:
