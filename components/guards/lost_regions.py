@@ -241,11 +241,11 @@ class LostRegion(Place):
                 self.keep_resource(urn, state)
 
     async def keep_all_objects(self, state: DeployedState) -> None:
-        """Also keeps the user's objects that nobody has registered, in a program that uses the options."""
+        """Also keeps the user's objects that nobody has registered."""
         await wait_for_registrations()
         self.keep_own_objects(state.outputs, state)
         seen = get_seen_objects()
-        for urn in state.others.readers if seen.prepared else ():
+        for urn in state.others.readers:
             is_here = self.name in seen.rendered.get(urn, ()) or self.has_object(urn, state)
             if is_here and urn not in seen.claimed and not await is_registered(urn):
                 self.keep_resource(urn, state)

@@ -88,6 +88,14 @@ def test_an_object_that_has_left_the_program_is_deleted_only_when_the_cluster_is
     assert back.list_changes() >= {"Namespace orders", "Secret login"}
 
 
+def test_a_failover_does_not_delete_the_last_object_that_had_the_options():
+    failover = deploy(write_program(FIRST, write_objects()), write_program(LOST))
+    assert failover.list_changes() == ROLES
+    assert list_providers(failover) == {"east-while-lost", "west"}
+    back = failover.prepare_next().run(write_program(BACK))
+    assert back.list_changes() >= {"Namespace orders", "Secret login"}
+
+
 def test_objects_without_the_options_are_left_to_their_own_provider():
     failover = deploy(
         write_program(FIRST, write_objects(PLAIN)), write_program(LOST, write_objects(PLAIN, "new"))
