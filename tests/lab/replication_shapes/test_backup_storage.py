@@ -3,6 +3,7 @@
 import contextlib
 import json
 import time
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 
 import pytest
@@ -163,10 +164,13 @@ def test_a_backup_of_a_newer_warren_is_refused(stack):
             run(f"{RESTIC_PATH} forget latest")
 
 
-def test_a_region_that_lost_its_volumes_comes_back_as_it_was(stack):
+def test_a_stack_that_lost_all_its_volumes_comes_back_as_it_was(stack):
     claim = ObjectRef("v1", "PersistentVolumeClaim", stack.outputs.namespace, "data-rabbitmq-0")
-    assert region_cluster(stack, "east").delete(claim)
-    delete_pod(stack, "east", "rabbitmq-0", 1)
+    regions = list(stack.outputs.regions)
+    assert all(region_cluster(stack, region).delete(claim) for region in regions)
+    # At once, or the region that still runs would fill the other one again.
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda region: delete_pod(stack, region, "rabbitmq-0", 1), regions))
     stack.up("east", 1)
     poll_until(lambda: stack.fence("east")["open"] and stack.held()[QUEUE] == 0, stack.held)
     assert "by hand" not in json.dumps(stack.exported())
