@@ -28,6 +28,7 @@ from warren.components.settings.running import (
 from warren.components.shared.sdk_internals import is_run_by_pulumi
 from warren.components.state.deployed import read_state_once
 from warren.components.state.resources import ESTATE
+from warren.components.state.switchover import delay_until_checked
 
 
 def build(settings: Settings | None = None) -> Estate:
@@ -56,7 +57,7 @@ def build(settings: Settings | None = None) -> Estate:
     with guard_update(args.context, settings, read_checked_losses(), read_live_role()) as guarded:
         estate = Estate("estate", args, guarded)
     for key, value in estate.exports().items():
-        pulumi.export(key, value)
+        pulumi.export(key, delay_until_checked(value))
     return estate
 
 

@@ -31,6 +31,7 @@ from warren.components.shared.sdk_internals import has_stack_resource
 from warren.components.state.deployed import get_known_state
 from warren.components.state.receipts import RECEIPT, build_receipt, read_receipt
 from warren.components.state.resources import JOB, PROMOTION, ResourceKey
+from warren.components.state.switchover import hold_until_checked
 from warren.components.topology.job import build_job_spec, mount_annotation
 
 type Step = Literal["switchover", "promotion"]
@@ -92,13 +93,15 @@ class PromotionStep(pulumi.ComponentResource):
             cpu=URGENT_CPU,
         )
         spec.backoff_limit = 0  # a refusal is final, and somebody waits for the answer
+        opts = pulumi.ResourceOptions(
+            parent=self, depends_on=[code, *after], delete_before_replace=True
+        )
         job = batch.v1.Job(
             name,
             metadata=self._build_metadata(self._name_object(step, program + document), RETRIED),
             spec=hold_job_pod(self._region, spec),
-            opts=pulumi.ResourceOptions(
-                parent=self, depends_on=[code, *after], delete_before_replace=True
-            ),
+            # While a third region is lost, nothing in `after` waits for the check of a switchover.
+            opts=hold_until_checked(opts) if step == "promotion" else opts,
         )
         return job, build_receipt(job, document, earlier)
 

@@ -63,5 +63,15 @@ def hold_until_checked(opts: pulumi.ResourceOptions | None) -> pulumi.ResourceOp
     """Returns options by which a resource with the roles is registered only after those checks."""
     if not get_claims().switchover_checks:
         return opts
-    checked = pulumi.Output.from_input(asyncio.ensure_future(wait_for_switchover_checks()))
-    return pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(depends_on=checked))
+    return pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(depends_on=_await_checks()))
+
+
+def delay_until_checked[Value](value: Value) -> Value | pulumi.Output[Value]:
+    """Returns a stack's output, such that a refused switchover leaves the outputs with the old roles."""
+    if not get_claims().switchover_checks:
+        return value
+    return _await_checks().apply(lambda _: value)
+
+
+def _await_checks() -> pulumi.Output[Sequence[pulumi.Resource]]:
+    return pulumi.Output.from_input(asyncio.ensure_future(wait_for_switchover_checks()))

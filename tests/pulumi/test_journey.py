@@ -84,6 +84,7 @@ def test_a_switchover_that_would_strand_messages_fails_and_changes_no_role(team)
     for region in team.outputs.regions:
         role = team.fence(region)
         assert (role["primary"], role["epoch"], role["declared_epoch"]) == ("east", 1, 1)
+    assert team.run("pulumi stack output primary").split()[0] == "east"
     run_in_broker(team, "east", "rabbitmqctl", "delete_queue", "-p", "shop", "local")
     team.run(UP)
     poll_until(lambda: not list_obstacles(), list_obstacles)

@@ -51,6 +51,15 @@ def test_a_refused_switchover_writes_no_role(program):
     }
 
 
+def test_a_refused_switchover_promotes_nobody_while_a_third_region_is_lost():
+    program = ESTATE.replace('("east", "west")', '("east", "west", "asia")')
+    refused = refuse(
+        program.format(roles='primary="east", standby=["west", "asia"]'),
+        program.format(roles='primary="west", standby=["east", "asia"], epoch=2, lost=["asia"]'),
+    )
+    assert {name for name in refused.list_changes() if "Job" in name} == {"Job mq-west-switchover"}
+
+
 def test_the_old_roles_a_second_try_and_a_failover_work_after_a_refusal():
     refused = refuse(FIRST, SWITCHED)
     assert refused.prepare_next().run(FIRST).list_differences(deploy(FIRST, FIRST)) == {}

@@ -70,7 +70,13 @@ check_state(Old, #{<<"active">> := true, <<"role">> := #{<<"peers">> := Peers}} 
         {_, #{<<"replicas">> := #{Old := #{<<"obstacles">> := []}}}} -> {ready, 2};
         {_, #{<<"replicas">> := #{Old := #{<<"obstacles">> := Obstacles}}}} ->
             IsLasting = lists:any(fun(Obstacle) -> maps:get(<<"lasting">>, Obstacle) end, Obstacles),
-            {if IsLasting -> refuse; true -> wait end, [Text || #{<<"text">> := Text} <- Obstacles]};
+            Texts = [Text || #{<<"text">> := Text} <- Obstacles],
+            case Peers of
+                _ when IsLasting -> {refuse, Texts};
+                %% Nobody is served, as on the way back from a switchover that has never opened its primary.
+                #{Old := #{<<"open">> := false}} -> {ready, 2};
+                _ -> {wait, Texts}
+            end;
         {_, #{<<"replicas">> := #{Old := _}}} ->
             {refuse, ["its agents are of an earlier release, and can't check that. Update with the old "
                       "roles first, or use `warren switchover`"]};

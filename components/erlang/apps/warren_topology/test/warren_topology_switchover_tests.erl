@@ -45,6 +45,13 @@ a_replica_that_stays_behind_fails_the_update_test() ->
     {Why, 150} = check(behind()),
     ?assert(contains(Why, <<"30 s behind">>)).
 
+the_way_back_from_a_primary_that_never_opened_does_not_wait_test() ->
+    Closed = #{east => #{heard => true, open => false}},
+    Passing = [#{lasting => false, text => <<"east still takes over the messages of west">>}],
+    ?assertEqual({ok, 2}, check(build_state(Closed, #{obstacles => Passing}))),
+    ?assertMatch({<<"west is not ready", _/binary>>, 1},
+                 check(build_state(Closed, #{obstacles => unprotected()}))).
+
 no_check_stops_a_failover_or_the_record_of_a_promotion_test() ->
     Pages = #{?STATE => build_state(unprotected())},
     ?assertEqual({ok, 0}, check(?EAST, [<<"east">>], Pages)),
