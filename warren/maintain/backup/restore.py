@@ -230,8 +230,10 @@ class Restore:
             # A new queue or an imported policy shows its limits only now.
             for reason in self._find_overflows(management):
                 raise WarrenError(reason, "No message was deleted or restored.")
-            for key in self.held if self.options.replace else ():
-                management.delete(api_path("queues", *key, "contents"))
+            # The purge of an empty queue would still end what a lost primary has yet to bring.
+            for key, held in self.held.items():
+                if held and self.options.replace:
+                    management.delete(api_path("queues", *key, "contents"))
         for selection in self.contents.selections:
             vhost = selection.vhost
             progress(f"restoring messages of exchange {selection.exchange} in vhost {vhost}")

@@ -61,6 +61,13 @@ def test_replace_purges_publishes_and_removes_its_exchange(east):
     east.channel.tx_commit.assert_called_once()
 
 
+def test_replace_purges_no_queue_that_its_preview_has_not_named(east):
+    east.queues["work"] = 5
+    restore("--replace", "--yes")
+    deleted = [call.args[0] for call in east.api.delete.mock_calls]
+    assert [path for path in deleted if "/queues/" in path] == ["/api/queues/shop/work/contents"]
+
+
 @pytest.mark.parametrize(
     ("state", "options", "code", "said"),
     [
