@@ -38,6 +38,24 @@ def test_what_only_the_other_standby_has_is_delivered_once(three_regions):
     assert (north.consume("orders"), north.consume("young")) == (both + one + neither, one)
 
 
+def test_other_standby_does_not_hand_over_what_the_new_primary_has_purged(three_regions):
+    east, west, north = three_regions.all
+    east.declare("purged", "kept")
+    wait_for_value(lambda: (west.count("purged"), west.count("kept")), (0, 0))
+    three_regions.links[east, west].cut()
+    for name in ("purged", "kept"):
+        east.publish(name, make_bodies("m", 20))
+    north.catch_up(east)
+    three_regions.begin_promotion(west, planned=False)
+    with west.channel() as channel:
+        channel.queue_purge("purged")
+    north.catch_up(west)
+    three_regions.tell_role(west)
+    north.wait_for_replica(east, lambda replica: replica["messages"] == 0)
+    three_regions.wait_until_handed_over(north)
+    assert (west.count("purged"), west.count("kept")) == (0, 20)
+
+
 def test_standby_that_restores_by_mistake_does_not_empty_the_others_replica(three_regions):
     east, west, north = three_regions.all
     east.direct(restore=[])

@@ -33,8 +33,9 @@ export(#{region := Region} = Config) ->
             Present = list_present(),
             Records = maps:merge(maps:merge(Owners, warren_replication_owners:list(all, Config)),
                                  warren_replication_declared:export(Revision, Items, Present, Config)),
+            Objects = maps:merge(select_followed(Present, Declared, Config), Records),
             #{serving => find_serving_epoch(Region),
-              objects => maps:merge(select_followed(Present, Declared, Config), Records)}
+              objects => maps:merge(Objects, warren_replication_discards:export())}
     end.
 
 -spec find_serving_epoch(binary()) -> none | non_neg_integer().

@@ -7,10 +7,11 @@
 %% only cut off, and has confirmed another order at 12:01, west restores that order.
 %%
 %% A discard counts only at its epoch. Discards lie in the metadata store, where every broker can write them,
-%% and are deleted once the source has nothing left to hand over.
+%% and are deleted once the source has nothing left to hand over. They also travel with the definitions, to a
+%% second standby that has more of east's messages than west had.
 -module(warren_replication_discards).
 
--export([new/0, list_sources/1, record/2, run_step/3, note_replica/1]).
+-export([new/0, list_sources/1, record/2, run_step/3, note_replica/1, export/0]).
 %% Called on the broker of the store's leader.
 -export([await_steps/1]).
 
@@ -58,13 +59,14 @@ await_steps(Target) ->
 %% Runs a step of a restore, in a process that ends with it. The step gets the time until which the queue's
 %% messages are discarded. It is listed before it reads, so record/2 waits for it, or it sees the discard.
 -spec run_step(warren_replication_machine:key(), Queue :: map(), fun((none | integer()) -> ok)) -> ok.
-run_step({Source, Id}, #{vhost := Vhost, name := Name}, Step) ->
+run_step({Source, Id}, #{vhost := Vhost, name := Name} = Queue, Step) ->
     Type = case warren_replication_streams:is_stream(Id) of true -> <<"stream">>; false -> <<"quorum">> end,
     true = ets:insert(?MODULE, {self(), [Vhost, Name, Type]}),
     try
         _ = warren_replication_role:read_openness() =:= closed
             orelse warren_replication_metadata:catch_up(?TIMEOUT),
-        Step(case read([Source, Vhost]) ++ read([Source, Vhost, Name, Type]) of
+        Read = case Queue of #{forwarded := true} -> fun read_exported/1; _ -> fun read/1 end,
+        Step(case lists:flatmap(Read, [[Source, Vhost], [Source, Vhost, Name, Type]]) of
                  [] -> none;
                  Times -> lists:max(Times)
              end)
@@ -93,6 +95,21 @@ note_replica(Source) ->
                                              #{deposed => {Epoch, os:system_time(millisecond)}});
         _ -> warren_replication_status:update({restore, Source}, #{deposed => none})
     end.
+
+%% Returns the discards as definitions, which no follower applies.
+-spec export() -> warren_replication_definitions:objects().
+export() ->
+    Present = warren_replication_role:read_epoch(),
+    #{[<<"discards">> | Path] => {Epoch, Time}
+      || Path := {Epoch, Time} <- warren_replication_metadata:list_own(discards),
+         Epoch =:= Present, is_integer(Time)}.
+
+%% Returns a discard of the region that has the source's traffic.
+-spec read_exported([binary(), ...]) -> [integer()].
+read_exported([Source | _] = Path) ->
+    Arguments = [warren_replication_role:find_server(Source), [<<"discards">> | Path]],
+    [Time || {Epoch, Time} <- [warren_replication_store:inspect(find_definition, Arguments)],
+             Epoch =:= warren_replication_role:read_epoch(), is_integer(Time)].
 
 -spec read([binary(), ...]) -> [integer() | handed_over].
 read(Path) ->

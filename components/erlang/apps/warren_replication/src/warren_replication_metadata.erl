@@ -5,7 +5,7 @@
 -module(warren_replication_metadata).
 
 -export([new/0, detect_change/1, catch_up/1, list_queues/0, list_queues/1, delete_parameter/3,
-         find_leader_node/0, read_own/1, write_own/2, delete_own/1]).
+         find_leader_node/0, read_own/1, list_own/1, write_own/2, delete_own/1]).
 
 -export_type([position/0]).
 
@@ -83,6 +83,12 @@ read_own(Path) ->
         {ok, Value} -> Value;
         {error, {khepri, node_not_found, _}} -> none
     end.
+
+%% Returns the values below a name, by the rest of their paths.
+-spec list_own(atom()) -> #{[binary()] => term()}.
+list_own(Name) ->
+    {ok, Found} = rabbit_khepri:get_many("/:warren_replication/:" ++ atom_to_list(Name) ++ "/**"),
+    #{Path => Value || [_, _ | Path] := Value <- Found, Value =/= undefined}.
 
 -spec write_own([atom() | binary()], term()) -> ok.
 write_own(Path, Value) -> ok = rabbit_khepri:put([warren_replication | Path], Value).

@@ -70,14 +70,17 @@ handle_call(Session, Caller, {_, Function, Arguments} = Call, Spared) ->
     Target = find_target(Call),
     Sparing = #{Monitor => Names
                 || Function =/= purge, Monitor := Names <- Spared, lists:prefix(Names, Target)},
-    case map_size(Sparing) =:= 0 andalso is_by_client(Call) andalso list_sources(Target) of
-        [_ | _] = Sources ->
-            IsWaiting = IsSuspended andalso not has_returned(Session, Caller),
-            Record = fun() -> discard({Function, hd(Arguments)}, Target, Sources, IsWaiting) end,
-            Tracer = self(),
-            spawn(fun() -> run_briefly(Record), IsSuspended andalso (Tracer ! {resume, Caller}) end);
-        _ -> IsSuspended andalso resume(Caller)
-    end,
+    _ = case map_size(Sparing) =:= 0 andalso is_by_client(Call) andalso list_sources(Target) of
+            [_ | _] = Sources ->
+                IsWaiting = IsSuspended andalso not has_returned(Session, Caller),
+                Discard = fun() -> discard({Function, hd(Arguments)}, Target, Sources, IsWaiting) end,
+                Tracer = self(),
+                spawn(fun() ->
+                              run_briefly(Discard),
+                              IsSuspended andalso (Tracer ! {resume, Caller})
+                      end);
+            _ -> IsSuspended andalso resume(Caller)
+        end,
     Used = [Monitor || Monitor := [_, _] <- Sparing],
     lists:foreach(fun erlang:demonitor/1, Used),
     maps:without(Used, Spared).
