@@ -149,6 +149,26 @@ def test_deleted_stream_does_not_return_with_the_old_primary(pair, log):
     wait_for_value(lambda: old.get("queues", "/", log.name), None)
 
 
+def test_stream_that_is_declared_again_loses_its_old_messages_in_the_old_primary(pair, log):
+    old, new = pair.primary, pair.standby
+    old.declare(log.name, queue_type="stream")
+    old.publish(log.name, OLD)
+    new.wait_for_streams(old)
+    pair.cut(old)
+    old.publish(log.name, LATE)
+    pair.fail_over()
+    delete(new, "queues", "/", log.name)
+    new.declare(log.name, queue_type="stream")
+    new.publish(log.name, [b"new"])
+    old.publish(log.name, [b"after the deletion"])
+    finish_promotion(pair, old)
+    expected = [b"new", b"after the deletion"]
+    assert new.read_stream(log.name) == expected
+    old.wait_for_streams(new)
+    pair.switch_over()
+    assert old.read_stream(log.name) == expected
+
+
 def test_only_what_a_client_has_discarded_in_the_open_region_is_dropped(pair):
     old, new = pair.primary, pair.standby
     names = ["before", "in.standby", "refused", "expired", "by.job", "other.type"]

@@ -42,14 +42,15 @@ run_step(Key, Queue, Batches, Config) ->
            end,
     warren_replication_discards:run_step(Key, Queue, Step).
 
-%% Discarded messages are taken like restored ones, so that their region releases them too.
+%% Discarded messages are taken like restored ones, so that their region releases them too. Warren 0.11.0
+%% sends a stream's messages with the time 0, which proves nothing.
 -spec find_last_discarded(Until :: none | integer(), [warren_replication_batches:batch()]) -> none | index().
 find_last_discarded(none, _) -> none;
 find_last_discarded(Until, Batches) ->
-    case lists:takewhile(fun({_, Time, _}) -> Time =< Until end,
-                         warren_replication_store:read_messages(Batches)) of
+    case [Index || {Index, Time, _} <- warren_replication_store:read_messages(Batches),
+                   Time > 0, Time =< Until] of
         [] -> none;
-        Discarded -> element(1, lists:last(Discarded))
+        Discarded -> lists:last(Discarded)
     end.
 
 -spec restore_batches(key(), map(), [warren_replication_batches:batch()],
@@ -100,7 +101,8 @@ quarantine_undecodable(Key, Indexes) ->
                        warren_replication_config:config()) ->
           ok.
 append_to_stream(_, _, [], _) -> ok;
-append_to_stream(Key, #{name := Name} = Stream, Messages, Config) ->
+append_to_stream({Source, _} = Key, #{name := Name} = Stream, Messages, Config) ->
+    warren_replication_superseded:is_superseded(Source, Stream, Config) andalso exit({wait, ?OUTDATED}),
     Mode = warren_replication_mirror:choose_mode(Key),
     Count = case lists:member(Mode, [follow, take_over])
                 orelse lists:any(fun({{_, _, Content}, _}) -> Content =/= [] end, Messages) of

@@ -45,10 +45,18 @@ record(Target, Sources) ->
     Epoch = warren_replication_role:read_epoch(),
     Replicas = warren_replication_store:inspect(summarize, []),
     %% An offset includes the time that a part took, so each message in the replica counts as earlier.
-    _ = [write([Source | Target], Epoch, Now - maps:get(clock_offset, maps:get(Source, Replicas, #{}), 0))
-         || Source <- Sources],
+    _ = [write([Source | Path], Epoch, Now - maps:get(clock_offset, maps:get(Source, Replicas, #{}), 0))
+         || Source <- Sources, Path <- [Target | list_stream_ids(Source, Target)]],
     {_, Node} = warren_replication_store:leader(),
     erpc:call(Node, ?MODULE, await_steps, [Target], ?TIMEOUT).
+
+%% Returns the target with each id that the stream has at the source (warren_replication_superseded).
+-spec list_stream_ids(binary(), target()) -> [[binary()]].
+list_stream_ids(Source, [Vhost, Name, <<"stream">>] = Target) ->
+    [Target ++ [Id]
+     || Id := #{vhost := Of, name := Named} <- warren_replication_store:inspect(list_queues, [Source]),
+        {Of, Named} =:= {Vhost, Name}, warren_replication_streams:is_producer(Id)];
+list_stream_ids(_, _) -> [].
 
 -spec await_steps(target()) -> ok.
 await_steps(Target) ->
@@ -84,9 +92,7 @@ note_replica(Source) ->
           warren_replication_status:read_field({restore, Source}, deposed)} of
         {true, #{unreadable := [], complete_until := Until}, {Epoch, Since}} when Until > Since + ?CLOSING ->
             case map_size(warren_replication_store:query(list_work, [Source, all])) of
-                0 ->
-                    warren_replication_metadata:delete_own([discards, Source]),
-                    write([Source], Epoch, handed_over);
+                0 -> forget_source(Source, Epoch);
                 _ -> ok
             end;
         {true, _, {Epoch, _}} -> ok;
@@ -96,13 +102,20 @@ note_replica(Source) ->
         _ -> warren_replication_status:update({restore, Source}, #{deposed => none})
     end.
 
+%% The ids of deleted streams stay, and now tell the source that it may delete these streams.
+-spec forget_source(binary(), non_neg_integer()) -> ok.
+forget_source(Source, Epoch) ->
+    Streams = [Path || [<<"discards">> | [Of, _, _, _, _] = Path] := _ <- export(), Of =:= Source],
+    warren_replication_metadata:delete_own([discards, Source]),
+    lists:foreach(fun(Path) -> write(Path, Epoch, handed_over) end, Streams ++ [[Source]]).
+
 %% Returns the discards as definitions, which no follower applies.
 -spec export() -> warren_replication_definitions:objects().
 export() ->
     Present = warren_replication_role:read_epoch(),
-    #{[<<"discards">> | Path] => {Epoch, Time}
-      || Path := {Epoch, Time} <- warren_replication_metadata:list_own(discards),
-         Epoch =:= Present, is_integer(Time)}.
+    #{[<<"discards">> | Path] => {Epoch, Value}
+      || [_, _ | _] = Path := {Epoch, Value} <- warren_replication_metadata:list_own(discards),
+         Epoch =:= Present}.
 
 %% Returns a discard of the region that has the source's traffic.
 -spec read_exported([binary(), ...]) -> [integer()].

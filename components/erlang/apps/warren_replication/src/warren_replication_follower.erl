@@ -118,7 +118,8 @@ build_following(Objects, Deleted) ->
 carry_out(_, none, _) -> infinity;
 carry_out(Source, {Mode, Objects, Deleted}, Config) ->
     Uncopied = case Mode of
-                   follow -> warren_replication_declared:follow(Objects, Config);
+                   follow -> warren_replication_superseded:delete_streams(Objects, Config)
+                                 ++ warren_replication_declared:follow(Objects, Config);
                    adopt -> []
                end,
     Began = now_ms(),

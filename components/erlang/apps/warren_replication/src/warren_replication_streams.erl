@@ -108,7 +108,9 @@ build_batch(Chunks, {Next, Last}, Stream, #{relay := IsStandby} = Reader) ->
                                    end,
     Ending = case map_size(Tracking) of 0 -> Noted; _ -> maps:merge(Noted, Update) end,
     Jumped = Last - warren_replication_placement:smallest_jump(),
-    Batch = [{{Index, 0, Content}, case Index =< Jumped of true -> Notes#{behind => true}; false -> Notes end}
+    Times = gb_trees:from_orddict(lists:ukeysort(1, [{End, Time} || #{next := End, time := Time} <- Chunks])),
+    Batch = [{{Index, case gb_trees:larger(Index - 1, Times) of {_, Time} -> Time; none -> 0 end, Content},
+              case Index =< Jumped of true -> Notes#{behind => true}; false -> Notes end}
              || {Index, Content, Notes} <- Earlier ++ [{Next, Final, Ending}]],
     Passed = case Final =/= [] orelse IsOwn orelse IsStandby andalso map_size(Tracking) > 0 of
                  true -> [];
