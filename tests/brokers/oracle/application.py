@@ -68,6 +68,10 @@ class Application:
         with self._open_channel() as channel:
             channel.queue_delete(name)
 
+    def purge_uncounted(self, name: str) -> None:
+        """During a restore, the answer counts only the messages that are back in the queue."""
+        assert "message_count" in self.call_method("queue_purge", name)
+
     def add_route(self, queue: str, target: str) -> None:
         self.call_method("exchange_declare", target, "fanout", False, True)
         self.declare_queue(target, {"x-queue-type": "quorum"}, target, "")

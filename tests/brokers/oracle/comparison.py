@@ -17,6 +17,7 @@ from tests.brokers.oracle.exports import delete_definitions, export_definitions
 from tests.brokers.oracle.history import History
 from tests.brokers.oracle.queue_settings import EXPIRY
 from tests.brokers.oracle.queue_state import age_queues, list_expiring_queues
+from tests.brokers.oracle.queues import RestoreWork
 from tests.brokers.regions import Regions
 from tests.brokers.waiting import SECONDS, wait_until
 
@@ -65,22 +66,47 @@ class Comparison:
         self._compare_counts()
         self.drain_queue(target, any_order=True)
 
-    def promote_standby(self, kind: str, returned: dict[str, bool]) -> None:
+    def promote_standby(self, kind: str, returned: dict[str, bool], work: RestoreWork) -> None:
         """Then it drains the queues with requeued messages, whose delivery counts differ from now on.
 
         `returned` says for each of them whether its order may differ too.
         """
         self._compare_action("drop_connections")
         self._compare_counts()
-        if kind == "switchover":
+        if kind == "failover":
+            self.pair.wait_for_definitions()
+        if any(work):
+            self._work_through_promotion(work, planned=kind == "switchover")
+        elif kind == "switchover":
             self.pair.switch_over()
         else:
-            self.pair.wait_for_definitions()
             self.pair.fail_over()
         self.actual.cluster = self.pair.primary
+        self._compare_counts()
         self.compare_exports()
         for queue, any_order in returned.items():
             self.drain_queue(queue, any_order=any_order)
+
+    def _work_through_promotion(self, work: RestoreWork, *, planned: bool) -> None:
+        old, new = self.pair.primary, self.pair.standby
+        if work.unreplicated:
+            self.pair.cut(old)
+            for step in work.unreplicated:
+                self._compare_action(step.action, *step.arguments)
+                self._compare_counts()
+            self._compare_action("drop_connections")
+        self.pair.begin_promotion(new, planned=planned)
+        self.actual.cluster = new
+        for step in work.early:
+            self._compare_action(step.action, *step.arguments)
+        restore = self._threads.submit(self.pair.tell_role, new)
+        try:
+            for step in work.meanwhile:
+                self._compare_action(step.action, *step.arguments)
+        finally:
+            restore.result()
+        if planned:
+            self.pair.wait_until_handed_over(old)
 
     def heal_regions(self) -> None:
         self.pair.heal()

@@ -83,9 +83,19 @@ def can_reorder(returns: int, *, prioritized: bool) -> bool:
     return returns > 1 or prioritized
 
 
-def misses_dead_letters(use: str, *, limited: bool) -> bool:
-    """Dead letters that wait in a replica are not purged, outlive a policy, and count towards no limit."""
-    return use in ("purge_queue", "change_policy") or (limited and use == "publish_messages")
+def keeps_order(*, planned: bool, dead_letters: bool = False) -> bool:
+    """New messages arrive between restored ones in a failover, and new dead letters in any promotion."""
+    return planned and not dead_letters
+
+
+def misses_dead_letters(use: str, promotions: int, *, limited: bool) -> bool:
+    """Dead letters that wait in a replica outlive a policy, and count towards no limit.
+
+    A purge does not reach them once their region is a standby again.
+    """
+    if use == "purge_queue":
+        return promotions > 1
+    return promotions > 0 and (use == "change_policy" or (limited and use == "publish_messages"))
 
 
 def can_replace_stream(*, cut_off: bool) -> bool:

@@ -2,13 +2,24 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, NamedTuple
 
 from tests.brokers.oracle import queue_settings as settings
 from tests.brokers.oracle.definitions import Definitions
 from tests.brokers.oracle.dice import Step, build_step
-from tests.brokers.oracle.differences import can_replace_stream, misses_dead_letters
+from tests.brokers.oracle.differences import can_replace_stream, keeps_order, misses_dead_letters
 from tests.brokers.oracle.messages import draw_message
+
+
+class RestoreWork(NamedTuple):
+    """The steps of applications that do not wait for a promotion's end."""
+
+    unreplicated: list[Step]
+    """In the old primary of a failover, once it is cut off."""
+    early: list[Step]
+    """In the open region, before its restore begins."""
+    meanwhile: list[Step]
+    """In the open region, while its restore runs."""
 
 
 class Queue:
@@ -97,7 +108,7 @@ class QuorumQueue(Queue):
     def __init__(self, definitions: Definitions, key: str) -> None:
         super().__init__(definitions, key)
         self.dead_letters = self.dice.draw_name(f"dead-{key}")
-        self.has_route, self.was_promoted, self.returns = False, False, 0
+        self.has_route, self.promotions, self.returns = False, 0, 0
         self.can_be_full = self.dice.is_hit()
         if self.can_be_full:
             # The other protocols have no answer for a message that a queue refuses.
@@ -124,8 +135,31 @@ class QuorumQueue(Queue):
             self.replace_queue: 1,
         }
         [use] = self.dice.choices(list(weights), list(weights.values()))
-        differs = self.was_promoted and misses_dead_letters(use.__name__, limited=self.can_be_full)
-        return (self.add_route() if differs else []) + use()
+        return self._prepare_use(use.__name__, self.promotions) + use()
+
+    def _prepare_use(self, use: str, promotions: int) -> list[Step]:
+        differs = misses_dead_letters(use, promotions, limited=self.can_be_full)
+        return self.add_route() if differs else []
+
+    def draw_restore_work(self, work: RestoreWork, *, planned: bool) -> list[Step]:
+        """Adds to the work during the next promotion, and returns the steps that have to precede it."""
+        before, end = [], self.dice.pick_one("purge", "purge", "replace", None, None)
+        if end == "purge":
+            before = self._prepare_use("purge_queue", self.promotions + 1)
+        if end:
+            if not planned and self.dice.is_hit():
+                work.unreplicated.extend(self.publish_messages())
+                if self.has_route:
+                    work.early.append(build_step("purge_uncounted", self.dead_letters))
+            purge = [build_step("purge_uncounted", self.name)]
+            steps = self.dice.pick_one(work.early, work.meanwhile)
+            steps.extend(purge if end == "purge" else self.replace_queue())
+        if (end or keeps_order(planned=planned)) and self.dice.is_hit(0.7):
+            before += [] if end else self._prepare_use("publish_messages", self.promotions + 1)
+            if self.has_route and not keeps_order(planned=planned, dead_letters=True):
+                before.append(build_step("drain_queue", self.dead_letters))
+            work.meanwhile.extend(self.publish_messages())
+        return before
 
     def draw_end(self) -> list[Step]:
         return self.add_route() + [
