@@ -46,7 +46,7 @@ well:
   rabbitmq_process_max_fds N: 1000
   rabbitmq_erlang_processes_used N: 500
   rabbitmq_erlang_processes_limit N: 1000
-  warren_mqtt_retained_refused_total N: 0
+  warren_mqtt_retained_refused_total warren-broker N: 0
   warren_certificate_expiry_timestamp_seconds N certificate=server: 31536000
   warren_certificate_expiry_timestamp_seconds N certificate=link east.west.1: 31536000
   warren_warden_active N: 0
@@ -166,8 +166,8 @@ alerts:
       says: { rabbitmq-0 uses 85% of its Erlang processes: *first }
       when: [4m]
   RetainedMessagesRefused:
-    - fires: { warren_mqtt_retained_refused_total: 0+1x400 }
-      quiet: { warren_mqtt_retained_refused_total: 7 }
+    - fires: { warren_mqtt_retained_refused_total warren-broker: 0+1x400 }
+      quiet: { warren_mqtt_retained_refused_total warren-broker: 7 }
       says: { "rabbitmq-0 has not retained MQTT messages, since their vhost is at its limit": *first }
   CertificateExpiring:
     # Of one pod alone, that has not the new file yet.
