@@ -163,7 +163,10 @@ class Stack:
         keys = {"prefetch": self.prefetch, "heartbeat": self.heartbeat, "reconnect_delay": "1s"}
         return [
             *(
-                link | keys | {"from": source, "to": "asia", "follow_primary": source == "primary"}
+                link
+                | keys
+                | {"from": source, "to": "asia"}
+                | ({} if source == "primary" else {"follow_primary": False})
                 for source, link in outgoing
                 if source
             ),

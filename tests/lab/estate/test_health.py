@@ -45,14 +45,14 @@ def set_disk_limit(estate, size):
 def test_alarm_is_a_finding_and_blocks_a_load_test(estate):
     set_disk_limit(estate, 10**14)
     try:
-        found = poll_until(lambda: findings(health("west")[1][0]))
+        found = poll_until(lambda: findings(health("--region", "west")[1][0]))
         refused = warren("load", "--region", "west", "--engine", "embedded")
     finally:
         set_disk_limit(estate, 10**8)
     assert [(item["check"], item["subject"]) for item in found] == [("disk-alarm", "rabbitmq-0")]
     assert refused.returncode == 1
     assert "no load was started" in refused.stderr
-    poll_until(lambda: not findings(health("west")[1][0]))
+    poll_until(lambda: not findings(health("--region", "west")[1][0]))
 
 
 def secrets_of(estate):
