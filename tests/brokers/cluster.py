@@ -104,6 +104,7 @@ class Cluster:
         """Returns the status and the JSON of the management API's answer. A password is its user's name."""
         login = base64.b64encode(f"{user}:{user}".encode()).decode()
         headers = {"authorization": f"Basic {login}", "content-type": "application/json"}
+        headers["user-agent"] = "test"
         url = "/api/" + "/".join(quote(part, safe="") for part in path)
         connection = http.client.HTTPConnection(HOST, self.broker.ports["http"], timeout=SECONDS)
         with contextlib.closing(connection):

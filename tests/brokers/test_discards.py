@@ -21,8 +21,8 @@ amqp10_client:close_connection(Connection)
 """
 _DELETE_AS_JOB = """
 {ok, _} = application:ensure_all_started(inets),
-Headers = [{"authorization", "Basic " ++ base64:encode_to_string("guest:guest")},
-           {"user-agent", "warren-topology"}],
+Headers = [{"authorization", "Basic " ++ base64:encode_to_string("guest:guest")}
+           | [{"user-agent", "warren-topology"} || IsNamed]],
 {ok, {{_, 204, _}, _, _}} = httpc:request(delete, {Url, Headers}, [{ssl, []}], []), ok
 """
 _EXPIRE = 'rabbit_quorum_queue:spawn_deleter(rabbit_misc:r(<<"/">>, queue, Name)), ok'
@@ -30,7 +30,9 @@ _LIST_DISCARDS = """
 [Name || Name <- Names,
          warren_replication_metadata:read_own([discards, Source, <<"/">>, Name, <<"quorum">>]) =/= none]
 """
-_READ_COMPARED_EPOCH = 'warren_replication_metadata:read_own([compared, <<"east">>])'
+_READ_COMPARED_EPOCH = """
+[Epoch || {Epoch, []} <- [warren_replication_metadata:read_own([compared, <<"east">>])]]
+"""
 _TAKE_LEAD = """
 catch ra:transfer_leadership(warren_replication_store:leader(), warren_replication_store:member()),
 warren_replication_store:is_leader()
@@ -135,6 +137,25 @@ def test_queues_stay_empty_that_are_purged_or_deleted_while_they_fill(pair, plan
     wait_for_value(lambda: (old.count("purged"), old.count("deleted")), (0, None))
 
 
+def test_a_discard_takes_no_message_that_was_due_in_another_queue(pair):
+    old, new = pair.primary, pair.standby
+    old.declare("work")
+    delays = ["delay.purged", "delay.deleted"]
+    old.declare(*delays, dead_letter_exchange="", dead_letter_routing_key="work")
+    for name in delays:
+        old.publish(name, [b"waits"], expiration="3600000")
+        # A quorum queue lets a message expire only at its head, so east still has this one.
+        old.publish(name, [name.encode()], expiration="1")
+    pair.wait_for_definitions()
+    pair.begin_promotion(new, planned=False)
+    delete(new, "queues", "/", "delay.purged", "contents")
+    delete(new, "queues", "/", "delay.deleted")
+    pair.tell_role(new)
+    assert sorted(new.consume("work", 2)) == [b"delay.deleted", b"delay.purged"]
+    finish_promotion(pair, old)
+    assert [new.count(name) for name in delays] == [0, None]
+
+
 def test_deleted_stream_does_not_return_with_the_old_primary(pair, log):
     old, new = pair.primary, pair.standby
     old.declare(log.name, queue_type="stream")
@@ -171,7 +192,7 @@ def test_stream_that_is_declared_again_loses_its_old_messages_in_the_old_primary
 
 def test_only_what_a_client_has_discarded_in_the_open_region_is_dropped(pair):
     old, new = pair.primary, pair.standby
-    names = ["before", "in.standby", "refused", "expired", "by.job", "other.type"]
+    names = ["before", "in.standby", "refused", "expired", "by.job", "by.old.job", "other.type"]
     old.declare(*names[:-1], "cut.off")
     old.put("vhosts", CONVERTING)
     with old.channel(CONVERTING) as channel:
@@ -197,8 +218,9 @@ def test_only_what_a_client_has_discarded_in_the_open_region_is_dropped(pair):
         channel.queue_delete("if.empty", if_empty=True)
     new.evaluate(_EXPIRE, Name="expired")
     wait_for_value(lambda: new.get("queues", "/", "expired"), None)
-    url = f"http://{HOST}:{new.broker.ports['http']}/api/queues/%2F/by.job"
-    new.evaluate(_DELETE_AS_JOB, Url=url)
+    for name in ("by.job", "by.old.job"):
+        url = f"http://{HOST}:{new.broker.ports['http']}/api/queues/%2F/{name}"
+        new.evaluate(_DELETE_AS_JOB, Url=url, IsNamed=name == "by.job")
     new.declare("other.type", queue_type="stream")
     delete(new, "queues", "/", "other.type")
     delete(new, "queues", "/", "cut.off", "contents")
@@ -226,7 +248,7 @@ def test_discards_survive_a_new_leader_and_a_restart_and_are_deleted_in_the_end(
             east.publish(name, OLD)
         regions.wait_for_definitions()
         regions.begin_promotion(west, planned=False)
-        wait_for_value(lambda: west.evaluate(_READ_COMPARED_EPOCH), regions.epoch)
+        wait_for_value(lambda: west.evaluate(_READ_COMPARED_EPOCH), [regions.epoch])
         wait_until(lambda: west.brokers[1].evaluate(_TAKE_LEAD))
         with west.channel() as channel:
             channel.queue_purge("purged")

@@ -4,7 +4,7 @@
 %% queue go on from the replica.
 -module(warren_replication_dead_letters).
 
--export([identify_owner/1, forward/3, list_targets/2]).
+-export([identify_owner/1, forward/3, forward_dead/3, list_targets/2]).
 
 -type index() :: warren_replication_ranges:index().
 -type reason() :: warren_replication_fifo:reason().
@@ -28,17 +28,55 @@ identify_owner(#{vhost := Vhost, name := Name}) ->
 forward(#{vhost := Vhost, name := Name} = Queue, Reason, Messages) ->
     case has_owner(Queue) andalso rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)) of
         false -> [Index || {Index, _, _} <- Messages];
-        {ok, Record} ->
-            Routed = [{Target, Index, Letter} || {Index, _, Content} <- Messages,
-                                                 {Target, Letter} <- route_letter(Record, Reason, Content)],
-            ByTarget = maps:groups_from_list(fun({Target, _, _}) -> Target end,
-                                             fun({_, _, Letter}) -> Letter end, Routed),
-            %% Only other types refuse, and all targets get the letters again then.
-            lists:foreach(fun send_letters/1,
-                          lists:keysort(1, [{amqqueue:is_quorum(Target), Target, Letters}
-                                            || Target := Letters <- ByTarget])),
-            lists:usort([Index || {_, Index, _} <- Routed])
+        {ok, Record} -> forward_from(Record, Reason, Messages)
     end.
+
+%% Forwards those of a queue's discarded messages that had died by the time of the discard. For example, the
+%% purge of a delay queue at 12:10 takes no message that was due at 12:01: on one broker, that has left.
+-spec forward_dead(#{vhost := binary(), name := binary(), _ => _}, [warren_replication_payload:encoded()],
+                   Until :: integer()) ->
+          ok.
+forward_dead(#{vhost := Vhost} = Queue, Encoded, Until) ->
+    maybe
+        true ?= rabbit_vhost:exists(Vhost),
+        Record = imitate_queue(Queue),
+        <<_/binary>> ?= read_setting(<<"dead-letter-exchange">>, Record),
+        {Messages, _} = warren_replication_messages:decode(Encoded),
+        Marked = #{Index => Reason || Reason := Ranges <- maps:get(marks, Queue, #{}),
+                                      Index <- warren_replication_ranges:to_list(Ranges)},
+        Ttl = rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record),
+        FindReason = fun({Index, Time, Content}) ->
+                             %% `undefined` is more than any number.
+                             Expiry = if_expired(min(Ttl, mc:ttl(Content)) =< Until - Time),
+                             maps:get(aside, Queue, maps:get(Index, Marked, Expiry))
+                     end,
+        [forward_from(Record, Reason, Dead)
+         || Reason := Dead <- maps:groups_from_list(FindReason, Messages),
+            Reason =/= none, Reason =/= undecodable]
+    end,
+    ok.
+
+-spec if_expired(boolean()) -> expired | none.
+if_expired(true) -> expired;
+if_expired(false) -> none.
+
+%% Returns the record that another region's queue would have here, where it may have been deleted.
+-spec imitate_queue(map()) -> tuple().
+imitate_queue(#{vhost := Vhost, name := Name, arguments := Arguments}) ->
+    rabbit_policy:set(amqqueue:new(rabbit_misc:r(Vhost, queue, Name), none, true, false, none, Arguments,
+                                   Vhost, #{}, rabbit_quorum_queue)).
+
+-spec forward_from(tuple(), reason(), [warren_replication_payload:message()]) -> [index()].
+forward_from(Record, Reason, Messages) ->
+    Routed = [{Target, Index, Letter} || {Index, _, Content} <- Messages,
+                                         {Target, Letter} <- route_letter(Record, Reason, Content)],
+    ByTarget = maps:groups_from_list(fun({Target, _, _}) -> Target end, fun({_, _, Letter}) -> Letter end,
+                                     Routed),
+    %% Only other types refuse, and all targets get the letters again then.
+    lists:foreach(fun send_letters/1,
+                  lists:keysort(1, [{amqqueue:is_quorum(Target), Target, Letters}
+                                    || Target := Letters <- ByTarget])),
+    lists:usort([Index || {_, Index, _} <- Routed]).
 
 -spec has_owner(map()) -> boolean().
 has_owner(#{vhost := Vhost, name := Name, owner := Owner}) ->

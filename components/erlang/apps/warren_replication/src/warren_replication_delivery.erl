@@ -34,23 +34,30 @@ run_step(Key, #{count := 0}, _, _) -> take(Key, all, 0);
 run_step(_, _, [], _) -> ok;
 run_step(Key, Queue, Batches, Config) ->
     Step = fun(Until) ->
-                   case find_last_discarded(Until, Batches) of
-                       none -> restore_batches(Key, Queue, Batches, Config);
-                       Last when is_map_key(aside, Queue) -> write({drop, Key, [{0, Last}]});
-                       Last -> take(Key, Last, 0)
+                   case list_discarded(Until, Batches) of
+                       [] -> restore_batches(Key, Queue, Batches, Config);
+                       Discarded -> discard(Key, Queue, Discarded, Until)
                    end
            end,
     warren_replication_discards:run_step(Key, Queue, Step).
 
-%% Discarded messages are taken like restored ones, so that their region releases them too. Warren 0.11.0
-%% sends a stream's messages with the time 0, which proves nothing.
--spec find_last_discarded(Until :: none | integer(), [warren_replication_batches:batch()]) -> none | index().
-find_last_discarded(none, _) -> none;
-find_last_discarded(Until, Batches) ->
-    case [Index || {Index, Time, _} <- warren_replication_store:read_messages(Batches),
-                   Time > 0, Time =< Until] of
-        [] -> none;
-        Discarded -> lists:last(Discarded)
+%% Warren 0.11.0 sends a stream's messages with the time 0, which proves nothing.
+-spec list_discarded(Until :: none | integer(), [warren_replication_batches:batch()]) ->
+          [warren_replication_payload:encoded()].
+list_discarded(none, _) -> [];
+list_discarded(Until, Batches) ->
+    [Message || {_, Time, _} = Message <- warren_replication_store:read_messages(Batches),
+                Time > 0, Time =< Until].
+
+%% Discarded messages are taken like restored ones, so that their region releases them too.
+-spec discard(key(), map(), [warren_replication_payload:encoded(), ...], Until :: integer()) -> ok.
+discard({_, Id} = Key, Queue, Discarded, Until) ->
+    _ = warren_replication_streams:is_stream(Id)
+        orelse warren_replication_dead_letters:forward_dead(Queue, Discarded, Until),
+    {Last, _, _} = lists:last(Discarded),
+    case Queue of
+        #{aside := _} -> write({drop, Key, [{0, Last}]});
+        _ -> take(Key, Last, 0)
     end.
 
 -spec restore_batches(key(), map(), [warren_replication_batches:batch()],

@@ -133,7 +133,7 @@ carry_out(Source, {Mode, Objects, Deleted}, Config) ->
     Failures = [{element(2, Change), Reason}
                 || Change <- Changes, {error, Reason} <- [warren_replication_objects:change(Change)]],
     Failed = [Key || {Key, _} <- Failures],
-    warren_replication_inheritance:record_comparison(Source, maps:keys(Objects) -- Failed),
+    warren_replication_inheritance:record_comparison(Source, Objects, Failed),
     Gone = Deleted -- Failed,
     _ = Gone =:= [] orelse warren_replication_store:command({forget_deleted, Source, Gone}),
     report_failures(Source, Uncopied ++ [Failure || {Key, Reason} = Failure <- Failures,

@@ -5,19 +5,20 @@
 %% have arrived since the last comparison are created, and those that have failed.
 -module(warren_replication_inheritance).
 
--export([record_comparison/2, omit_compared/2]).
+-export([record_comparison/3, omit_compared/2]).
 
 -type key() :: warren_replication_definitions:key().
 -type objects() :: warren_replication_definitions:objects().
 
 %% Notes the objects of a source that this region has, or has had. They are kept in memory. The metadata store
-%% only says that a promotion has made its first comparison.
--spec record_comparison(binary(), [key()]) -> ok.
-record_comparison(Source, Keys) ->
+%% only says that a promotion has made a comparison, and which objects have failed in it.
+-spec record_comparison(binary(), objects(), Failed :: [key()]) -> ok.
+record_comparison(Source, Objects, Failed) ->
+    Keys = maps:keys(Objects) -- Failed,
     #{epoch := Epoch} = Directive = warren_replication_status:read_directive(),
     _ = lists:member(Source, maps:get(promoting, Directive, []))
-        andalso warren_replication_metadata:read_own([compared, Source]) =/= Epoch
-        andalso warren_replication_metadata:write_own([compared, Source], Epoch),
+        andalso warren_replication_metadata:read_own([compared, Source]) =/= {Epoch, Failed}
+        andalso warren_replication_metadata:write_own([compared, Source], {Epoch, Failed}),
     warren_replication_status:update({definitions, Source},
                                      #{compared => {warren_replication_role:read_epoch(), Keys}}).
 
@@ -31,7 +32,7 @@ omit_compared(Source, Objects) ->
         {false, _, _} -> Objects;
         {_, {Epoch, Keys}, _} -> maps:without(Keys, Objects);
         %% The store has a new leader.
-        {_, _, Epoch} -> #{};
+        {_, _, {Epoch, Failed}} -> maps:with(Failed, Objects);
         {_, {Before, Keys}, _} when Before =:= Epoch - 1 -> maps:without(Keys, Objects);
         _ -> Objects
     end.

@@ -39,9 +39,11 @@ execute(Request, Environment) ->
     end.
 
 %% The topology job deletes a queue because it finds the queue empty, and can't see what a lost region holds.
+%% The job of 0.11.0, which another team's program may still run, names no user agent.
 -spec spare_for_job(map(), map()) -> ok.
-spare_for_job(#{method := <<"DELETE">>, headers := #{<<"user-agent">> := <<"warren-topology">>}} = Request,
-              #{handler := Handler}) ->
+spare_for_job(#{method := <<"DELETE">>, headers := Headers} = Request, #{handler := Handler})
+  when not is_map_key(<<"user-agent">>, Headers);
+       map_get(<<"user-agent">>, Headers) =:= <<"warren-topology">> ->
     case {Handler, cowboy_req:bindings(Request)} of
         {rabbit_mgmt_wm_queue, #{vhost := Vhost, queue := Name}} ->
             warren_replication_tracer:spare([Vhost, Name]);
