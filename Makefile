@@ -83,7 +83,7 @@ test-brokers-quick: venv
 	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes tests/brokers/deployed/test_clients.py \
 		tests/brokers/deployed/test_logins.py \
 		tests/brokers/test_stream_readers.py tests/brokers/test_silent_broker.py tests/brokers/test_all_vhosts.py \
-		tests/brokers/test_retained.py \
+		tests/brokers/test_retained.py tests/brokers/test_stream_copies.py \
 		tests/brokers/test_promotion.py::test_switchover_undoes_no_change_that_is_still_on_its_way \
 		tests/brokers/test_promotion.py::test_new_messages_do_not_overtake_a_backlog_in_a_switchover \
 		tests/brokers/test_discards.py::test_purges_and_deletions_end_what_was_to_be_restored \
@@ -163,7 +163,7 @@ bench-synchronous: venv ## how long the confirms of synchronous queues wait, and
 bench-converted: venv ## a converted queue beside a quorum queue and a classic one, on bare brokers (about 15 minutes)
 	@$(VENV)/bin/python -m benchmarks.converted
 
-bench-streams: venv ## a replicated stream's rate beside that of 0.9.0, on bare brokers (about 5 minutes)
+bench-streams: venv ## a replicated stream's rate beside that of 0.11.0, on bare brokers (about 5 minutes)
 	@$(VENV)/bin/python -m benchmarks.streams
 
 bench-links: venv ## the cost of links that follow the primary, and their pause at a failover, in a lab of its own

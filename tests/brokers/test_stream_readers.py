@@ -2,19 +2,12 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from tests.brokers.cluster import make_bodies
-from tests.brokers.streams import publish_with_stored_offsets
+from tests.brokers.streams import publish_with_stored_offsets, read_bounds
 from tests.brokers.waiting import wait_for_value, wait_until
-from tests.support.stream_client import StreamClient
-from warren.recover.detection.streams import list_trimming_obstacles
 
-_READ_FIRST_OFFSET = """
-element(1, warren_replication_osiris:read_bounds(warren_replication_osiris:find_writer(<<"/">>, Name)))
-"""
 _END_SENDER = "exit(warren_replication_status:read_field({sender, Peer}, process), kill)"
 _COUNT_BEFORE_OPENING = """
 warren_replication_status:update(streams, #{count => 0}),
@@ -22,10 +15,6 @@ Directive = warren_replication_status:read_directive(),
 #{streams := #{count := Count}} = warren_replication_status:direct(Directive#{open => false}),
 warren_replication_status:direct(Directive),
 Count
-"""
-_AGE_ERRORS = """
-[ets:insert(warren_replication_status, {{error, Worker}, {Time - 3600000, Text}})
- || [Worker, Time, Text] <- ets:match(warren_replication_status, {{error, '$1'}, {'$2', '$3'}})]
 """
 
 
@@ -134,40 +123,6 @@ def test_empty_stream_jumps_too(pair, log):
     assert log.read_bodies(new, 0) == [b"new"]
 
 
-def test_stream_of_plain_bytes_is_still_named_an_hour_after_its_region_is_lost(pair, log):
-    old, new = pair.primary, pair.standby
-    old.declare(log.name, queue_type="stream")
-    with StreamClient(old) as client:
-        client.publish(log.name, [b"plain bytes"])
-    new.wait_for_replica(old, lambda replica: "streams" in replica["errors"])
-    pair.cut(old)
-    new.wait_for_replica(old, lambda replica: "receiver" in replica["errors"])
-    new.evaluate(_AGE_ERRORS)
-    assert log.name in new.replica(old)["errors"].get("streams", "")
-    with old.channel() as channel:
-        channel.queue_delete(log.name)
-    pair.heal()
-    new.wait_for_replica(old, lambda replica: "streams" not in replica["errors"])
-
-
-def test_size_limit_that_only_the_copies_exceed_blocks_a_switchover(pair, log):
-    primary, standby = pair.primary, pair.standby
-    limits = {"max_length_bytes": 1_000_000, "stream_max_segment_size_bytes": 100_000}
-    primary.declare(log.name, queue_type="stream", **limits)
-    log.publish(primary, bodies := make_bodies("m", 6000, 100))
-    standby.wait_for_streams(primary)
-
-    def is_blocked_by_what_the_standby_lacks() -> bool:
-        states = {region.name: {"replication": region.direct()} for region in pair.all}
-        first = standby.evaluate(_READ_FIRST_OFFSET, Name=log.name)
-        obstacles = list_trimming_obstacles(primary.name, standby.name, states)
-        named = re.search(rf"{log.name} from offset 0 to (\d+)\)", str(obstacles))
-        return bool(named) and 0 < first <= int(named[1]) + 1
-
-    wait_until(is_blocked_by_what_the_standby_lacks, standby.direct)
-    assert log.read_bodies(primary) == bodies
-
-
 @pytest.mark.parametrize("obstacle", ["link", "restore", "restore and no agent"])
 def test_copies_do_not_push_a_returning_primarys_last_messages_out(pair, log, obstacle):
     """The new primary has room for them, and takes them later than the old one gets its copies."""
@@ -178,16 +133,17 @@ def test_copies_do_not_push_a_returning_primarys_last_messages_out(pair, log, ob
     pair.cut(old)
     log.publish(old, tail := make_bodies("tail", 20))
     pair.fail_over()
-    for number in range(10):
-        log.publish(new, make_bodies(f"new{number}", 200))
     new.direct(restore=[])
     pair.tell_role(old)
     pair.links[new, old].heal()
     if obstacle != "link":
         pair.links[old, new].heal()
         new.wait_for_replica(old, lambda replica: replica["messages"] >= len(tail))
-        old.wait_for_streams(new)
-        wait_until(lambda: old.evaluate(_READ_FIRST_OFFSET, Name=log.name) > len(tail))
+    for number in range(6):
+        log.publish(new, make_bodies(f"new{number}", 600, 100))
+        (old.catch_up if obstacle == "link" else old.wait_for_streams)(new)
+    if obstacle != "link":
+        wait_until(lambda: read_bounds(log, old)[0] > len(tail))
         if obstacle == "restore and no agent":
             # As when its store has a new leader, which the agent has yet to direct.
             old.direct(follow=None)
@@ -195,7 +151,6 @@ def test_copies_do_not_push_a_returning_primarys_last_messages_out(pair, log, ob
         new.catch_up(old)
         pair.tell_role(old)
     else:
-        old.catch_up(new)
         old.wait_for_replica(new, lambda one: not one["messages"] or "restore" in one["errors"])
     pair.heal()
     pair.tell_role(new)
@@ -203,25 +158,3 @@ def test_copies_do_not_push_a_returning_primarys_last_messages_out(pair, log, ob
     assert log.read_bodies(new)[-len(tail) :] == tail
     old.wait_for_streams(new)
     assert log.read_bodies(old)[-len(tail) :] == tail
-
-
-def test_messages_that_the_switchover_itself_would_remove_block_it(pair, log):
-    """A standby's full segment ends only at the promotion, and retention runs when a segment ends."""
-    primary, standby = pair.primary, pair.standby
-    limits = {"max_length_bytes": 15_000, "stream_max_segment_size_bytes": 3000}
-    primary.declare(log.name, queue_type="stream", **limits)
-    wait_for_value(lambda: standby.count(log.name), 0)
-    # So the copies arrive as one chunk.
-    pair.cut(standby)
-    log.publish(primary, bodies := make_bodies("m", 300))
-    pair.heal()
-    standby.wait_for_streams(primary)
-
-    def list_obstacles() -> list[str]:
-        states = {region.name: {"replication": region.direct()} for region in pair.all}
-        return list_trimming_obstacles(primary.name, standby.name, states)
-
-    wait_until(lambda: f"{log.name} from offset 0 to 299)" in str(list_obstacles()), list_obstacles)
-    assert log.read_bodies(standby) == bodies
-    pair.switch_over()
-    wait_for_value(lambda: standby.evaluate(_READ_FIRST_OFFSET, Name=log.name), 300)

@@ -6,10 +6,12 @@ import pytest
 
 from tests.brokers.cluster import make_bodies
 from tests.brokers.regions import Region, run_regions
-from tests.brokers.streams import publish_with_stored_offsets
+from tests.brokers.streams import publish_with_stored_offsets, read_bounds
 from tests.brokers.waiting import wait_for_value, wait_until
 
 RELEASE = "e981d171"
+ANNOTATING = "14edfc7e"
+"""The last release that writes an origin into each copied message."""
 
 _MOVE_WRITER = """
 {ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)),
@@ -43,6 +45,22 @@ def test_full_segments_move_no_offset_and_keep_what_clients_have_stored(tmp_path
             wait_until(lambda: west.count(log.name))
             assert (log.resume(west)[:5], log.query_sequence(west, "meter")) == (first[5:], 10)
         assert log.read(west) == log.read(east)
+
+
+def test_each_member_of_a_standbys_stream_keeps_what_the_primary_has(tmp_path, log):
+    with run_regions(tmp_path, east=1, west=2) as regions:
+        east, west = regions.all
+        limits = {"max_length_bytes": 20_000, "stream_max_segment_size_bytes": 3000}
+        east.declare(log.name, queue_type="stream", **limits)
+        for turn in range(8):
+            for body in make_bodies(f"m{turn}", 50, 100):
+                log.publish(east, [body], value=body[:10].decode())
+            west.wait_for_streams(east)
+        first, _ = read_bounds(log, east)
+        for broker in west.brokers:
+            broker.evaluate("sys:get_state(osiris_retention, infinity), ok")
+            segments = broker.directory.glob("data/*/stream/*/*.segment")
+            assert 0 < min(int(segment.stem) for segment in segments) <= first
 
 
 def test_second_standby_keeps_the_offsets_through_a_failover(tmp_path, log):
@@ -146,3 +164,76 @@ def test_stream_jumps_whose_writer_runs_in_a_broker_of_the_last_release(tmp_path
         regions.fail_over()
         log.publish(west, [b"new"])
         assert log.read(west, 0) == [(20_000_000_000, b"new")]
+
+
+@pytest.mark.parametrize("order", [1, -1], ids=["primary first", "standby first"])
+def test_stream_that_has_jumped_is_upgraded_and_no_message_is_skipped(tmp_path, log, order):
+    """The regions switch over and back while one runs the release, and once more when neither does."""
+    with run_regions(tmp_path, ANNOTATING, east=1, west=1) as regions:
+        east, west = regions.all
+        east.declare(log.name, queue_type="stream", stream_max_segment_size_bytes=20_000)
+        log.publish(east, bodies := make_bodies("first", 300), producer="meter")
+        west.wait_for_streams(east)
+        regions.cut(east)
+        log.publish(east, tail := make_bodies("tail", 20))
+        regions.fail_over()
+        log.store_after(west, bodies[199])
+        regions.heal()
+        regions.wait_until_handed_over(east)
+        bodies += tail
+
+        def publish_and_switch_over(*encodings: str) -> None:
+            remembered, _ = log.read(old := regions.primary)[-1]
+            new = make_bodies(f"red{regions.epoch}", 50)
+            log.publish(old, new, value="red")
+            for encoding in encodings:
+                log.publish(old, more := make_bodies(f"{encoding}{regions.epoch}", 50), encoding)
+                new += more
+            bodies.extend(new)
+            regions.switch_over()
+            assert log.read_bodies(regions.primary, remembered) == new
+            assert log.read_bodies(regions.primary, remembered, "red") == new[:50]
+            assert log.query_sequence(regions.primary, "meter") == 300
+            regions.primary.wait_for_streams(old)
+
+        first, second = (west, east)[::order]
+        upgrade(regions, first)
+        wait_until(lambda: first.count(log.name))
+        for _ in range(2):
+            publish_and_switch_over("amqp", "gzip")
+        upgrade(regions, second)
+        wait_until(lambda: second.count(log.name))
+        for _ in range(2):
+            publish_and_switch_over("bytes", "zstd")
+        assert (log.read_bodies(west), log.resume(west)) == (bodies, bodies[200:])
+        assert log.read_bodies(east) == [*bodies[:320], *bodies[300:]]
+
+
+def test_region_takes_entries_as_they_are_only_when_its_last_broker_is_upgraded(tmp_path, log):
+    """A broker of the release would take such copies for its region's own, and send them back."""
+
+    def keep_one_broker_old(region: Region) -> None:
+        if len(region.brokers) > 1:
+            region.brokers[2].release = ANNOTATING
+
+    with run_regions(tmp_path, None, keep_one_broker_old, east=1, west=3) as regions:
+        east, west = regions.all
+        new, _, old = west.brokers
+        west.wait_for_voters()
+        wait_until(lambda: new.evaluate(_LEAD_STORE))
+        east.declare(log.name, queue_type="stream")
+        log.publish(east, [b"before"])
+        west.wait_for_streams(east)
+        assert b"x-warren-origin" in log.read_entries(west)[0][1]
+        old.kill()
+        old.release = None
+        regions.restart(west)
+
+        def is_copied_as_it_is() -> bool:
+            log.publish(east, [b"after"])
+            west.wait_for_streams(east)
+            return log.read_entries(west)[-1] == log.read_entries(east)[-1]
+
+        wait_until(is_copied_as_it_is)
+        east.wait_for_streams(west)
+        assert log.read(west) == log.read(east)

@@ -104,7 +104,7 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("commands", "declared", "owners", "raft")),
     *(f"warren_replication_{name}" for name in ("dead_end", "express", "refusal")),
     *(f"warren_replication_{name}" for name in ("logins", "mirror", "mismatches", "offsets")),
-    *(f"warren_replication_{name}" for name in ("opening", "stomp", "writer")),
+    *(f"warren_replication_{name}" for name in ("opening", "retention", "stomp", "writer")),
     *(
         f"warren_replication_{name}"
         for name in ("expiry", "order", "parameters", "parking", "role")

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import gzip
 import socket
 import struct
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from compression import zstd
 from dataclasses import dataclass
 from typing import Any, Protocol
 
@@ -35,16 +37,31 @@ _FIND_LAST_CHUNK = """
 Writer = amqqueue:get_pid(Queue),
 Options = case Filter of null -> #{}; _ -> #{filter_spec => #{filters => [Filter]}} end,
 erpc:call(node(Writer), fun() ->
-    {ok, Log} = osiris:init_reader(Writer, From, {{test, self()}, []}, Options#{chunk_selector => user_data}),
+    {ok, Log} = osiris:init_reader(Writer, From, {{test, self()}, []}, Options),
     Find = fun Next(Before, Last) ->
-        case osiris_log:read_chunk_parsed(Before, with_header) of
-            {ok, #{chunk_id := Chunk}, _, After} -> Next(After, Chunk);
+        case osiris_log:read_header(Before) of
+            {ok, #{type := 0, chunk_id := Chunk}, After} -> Next(After, Chunk);
+            {ok, _, After} -> Next(After, Last);
             {end_of_stream, After} -> osiris_log:close(After), Last
         end
     end,
     Find(Log, null)
 end)
 """
+
+# By the number in a sub-batch's header. No broker unpacks Snappy or LZ4, which Python lacks, so reversed
+# bytes stand for them.
+_CODECS: dict[str, tuple[Callable[[bytes], bytes], Callable[[bytes], bytes]]] = {
+    "uncompressed": (bytes, bytes),
+    "gzip": (lambda data: gzip.compress(data, mtime=0), gzip.decompress),
+    "snappy": (lambda data: data[::-1], lambda data: data[::-1]),
+    "lz4": (lambda data: data[::-1], lambda data: data[::-1]),
+    "zstd": (zstd.compress, zstd.decompress),
+}
+_SUB_BATCH = 10
+
+ENCODINGS = ("amqp", "bytes", *_CODECS)
+"""AMQP 1.0 messages, plain bytes, and sub-batches of ten AMQP 1.0 messages in each compression."""
 
 
 class Region(Protocol):
@@ -70,9 +87,26 @@ def encode_body(body: bytes) -> bytes:
 
 
 def _decode_body(message: bytes) -> bytes:
-    """Tests' bodies are short texts, in the last section of a message."""
+    """Tests' bodies are short texts, in the last section of a message, or all of it."""
+    if _DATA_SECTION[:3] not in message:
+        return message
     start = message.rindex(_DATA_SECTION[:3]) + 3
     return message[start + (5 if message[start] == _DATA_SECTION[3] else 2) :]
+
+
+def _encode_entries(messages: Sequence[bytes], compression: str | None) -> list[tuple[int, bytes]]:
+    """Returns each entry with the position of its last message."""
+    entries = [_prefix_size(4, message) for message in messages]
+    if compression is None:
+        return list(enumerate(entries))
+    batches: list[tuple[int, bytes]] = []
+    for start in range(0, len(entries), _SUB_BATCH):
+        plain = b"".join(part := entries[start : start + _SUB_BATCH])
+        kind = 0x80 | list(_CODECS).index(compression) << 4
+        header = struct.pack(">BHI", kind, len(part), len(plain))
+        packed = _prefix_size(4, _CODECS[compression][0](plain))
+        batches.append((start + len(part) - 1, header + packed))
+    return batches
 
 
 class StreamClient:
@@ -99,14 +133,22 @@ class StreamClient:
         self._socket.close()
 
     def publish(
-        self, stream: str, messages: Sequence[bytes], *, producer="", first_id=1, value=None
+        self,
+        stream: str,
+        messages: Sequence[bytes],
+        *,
+        producer="",
+        first_id=1,
+        value=None,
+        compression=None,
     ) -> None:
-        """Returns when all are confirmed. `value` is their filter value."""
+        """Returns when all are confirmed. `value` is their filter value, which no sub-batch can have."""
         self._request("DeclarePublisher", b"\0" + _encode_text(producer) + _encode_text(stream))
         marked = b"" if value is None else _encode_text(value)
-        for start in range(0, len(messages), 100):
-            part = list(enumerate(messages[start : start + 100], first_id + start))
-            entries = [number.to_bytes(8) + marked + _prefix_size(4, one) for number, one in part]
+        encoded = _encode_entries(messages, compression)
+        for start in range(0, len(encoded), 100):
+            part = encoded[start : start + 100]
+            entries = [(first_id + at).to_bytes(8) + marked + entry for at, entry in part]
             content = struct.pack(">BI", 0, len(part)) + b"".join(entries)
             self._send("Publish", content, version=2 if marked else 1)
             waiting = len(part)
@@ -132,11 +174,20 @@ class StreamClient:
         return int.from_bytes(answer[10:]) if int.from_bytes(answer[8:10]) == _OK else None
 
     def read(self, stream: str, after: int | None = None, value=None) -> list[tuple[int, bytes]]:
-        """Returns the offsets and bodies that a reader gets now, which drops what is not after its offset.
+        """Returns the offsets and bodies that a reader gets now, which drops what is not after its offset."""
+        start = 0 if after is None else after + 1
+        return [
+            (offset, _decode_body(message))
+            for first, entry in self.read_entries(stream, start, value)
+            for offset, message in enumerate(_unpack_entry(entry), first)
+            if offset >= start
+        ]
+
+    def read_entries(self, stream: str, start=0, value=None) -> list[tuple[int, bytes]]:
+        """Returns the entries of the chunks from an offset on as they come, each with its first offset.
 
         The protocol does not say when all has come, so the broker is asked for the last chunk.
         """
-        start = 0 if after is None else after + 1
         last = self._region.evaluate(
             _FIND_LAST_CHUNK, Vhost=self._vhost, Name=stream, From=start, Filter=value
         )
@@ -150,7 +201,7 @@ class StreamClient:
             frame = self._read_frame()
             assert int.from_bytes(frame[:2]) == _COMMANDS["Deliver"], frame
             chunk = list(_split_chunk(frame[5:]))
-            found += [(offset, body) for offset, body in chunk if offset >= start]
+            found += chunk
             if chunk[0][0] >= last:
                 self._request("Unsubscribe", b"\0")
                 return found
@@ -172,12 +223,22 @@ class StreamClient:
 
 
 def _split_chunk(chunk: bytes) -> Iterator[tuple[int, bytes]]:
-    count, first = struct.unpack(">4xI16xQ", chunk[:32])
+    entries, offset = struct.unpack(">2xH20xQ", chunk[:32])
     at = 48
-    for offset in range(first, first + count):
-        size = int.from_bytes(chunk[at : at + 4])
-        yield offset, _decode_body(chunk[at + 4 : at + 4 + size])
-        at += 4 + size
+    for _ in range(entries):
+        count, header = (int.from_bytes(chunk[at + 1 : at + 3]), 11) if chunk[at] & 0x80 else (1, 4)
+        end = at + header + int.from_bytes(chunk[at + header - 4 : at + header])
+        yield offset, chunk[at:end]
+        offset, at = offset + count, end
+
+
+def _unpack_entry(entry: bytes) -> Iterator[bytes]:
+    if entry[0] & 0x80:
+        entry = list(_CODECS.values())[entry[0] >> 4 & 7][1](entry[11:])
+    while entry:
+        end = 4 + int.from_bytes(entry[:4])
+        yield entry[4:end]
+        entry = entry[end:]
 
 
 @dataclass(frozen=True)
@@ -186,9 +247,15 @@ class Stream:
 
     name: str
 
-    def publish(self, region: Region, bodies: Sequence[bytes], **options) -> None:
+    def publish(self, region: Region, bodies: Sequence[bytes], encoding="amqp", **options) -> None:
+        messages = bodies if encoding == "bytes" else list(map(encode_body, bodies))
+        compression = encoding if encoding in _CODECS else None
         with StreamClient(region) as client:
-            client.publish(self.name, list(map(encode_body, bodies)), **options)
+            client.publish(self.name, messages, compression=compression, **options)
+
+    def read_entries(self, region: Region) -> list[tuple[int, bytes]]:
+        with StreamClient(region) as client:
+            return client.read_entries(self.name)
 
     def read(self, region: Region, after: int | None = None, value=None):
         with StreamClient(region) as client:

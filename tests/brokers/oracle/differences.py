@@ -60,8 +60,8 @@ def _round_ttl(delivery: Fields) -> Fields:
 
 
 def _drop_stream_position(delivery: Fields) -> Fields:
-    """A stream's offsets are each region's own, and an appended message names its origin."""
-    return _drop_fields(delivery, "headers/x-stream-offset|headers/x-warren-origin(/.*)?")
+    """A stream's offsets are each region's own."""
+    return _drop_fields(delivery, "headers/x-stream-offset")
 
 
 def _drop_death_times(delivery: Fields) -> Fields:

@@ -16,7 +16,7 @@ from tests.brokers.oracle.dice import Dice
 from tests.brokers.oracle.stream_retention import Retention
 from tests.brokers.regions import Region, Regions
 from tests.brokers.waiting import wait_until
-from tests.support.stream_client import Stream, StreamClient
+from tests.support.stream_client import ENCODINGS, Stream, StreamClient
 
 COLORS = ("red", "blue", None)
 
@@ -68,12 +68,18 @@ class Producer:
     name: str
     last: list[bytes] = field(default_factory=list[bytes])
     color: str | None = None
+    encoding: str = "amqp"
     sent: int = 0
 
     def publish_last(self, region: Cluster) -> None:
         first_id = self.sent - len(self.last) + 1
         self.stream.publish(
-            region, self.last, producer=self.name, first_id=first_id, value=self.color
+            region,
+            self.last,
+            self.encoding,
+            producer=self.name,
+            first_id=first_id,
+            value=self.color,
         )
 
 
@@ -103,12 +109,8 @@ class StreamHistory:
             for stream in self.streams
             for name, color in (("billing", None), ("audit", "red"), ("", None), ("", "blue"))
         ]
-        self.limit = self.dice.pick_one(None, None, 15_000, 40_000)
-        self.retentions = {
-            one: Retention(one, self.limit, ("billing", "audit"))
-            for one in self.streams
-            if self.limit
-        }
+        self.limit = self.dice.pick_one(None, 6000, 15_000)
+        self.retentions = {one: Retention(one) for one in self.streams if self.limit}
         self.promotions: list[Promotion] = []
         self.is_cut = False
         self.lag: set[bytes] = set()
@@ -131,7 +133,7 @@ class StreamHistory:
         wanted = (reader.color or "").encode()
         expected = reader.stream.read_bodies(self.plain)
         retention = self.retentions.get(reader.stream)
-        excused = {*reader.received, *(retention.removed | retention.named if retention else ())}
+        excused = {*reader.received, *(retention.removed if retention else ())}
         return [one for one in expected if one.startswith(wanted) and one not in excused]
 
     def list_needless_repeats(self, reader: Reader) -> list[bytes]:
@@ -172,7 +174,9 @@ class StreamHistory:
 
     def _publish_named(self) -> None:
         producer = self.dice.choice(self.producers)
-        producer.color = self.dice.choice(COLORS)
+        producer.encoding = self.dice.choice(ENCODINGS)
+        is_single = producer.encoding in ("amqp", "bytes")
+        producer.color = self.dice.choice(COLORS) if is_single else None
         producer.last = self._draw_bodies(producer.color)
         producer.sent += len(producer.last)
         for cluster in (self.plain, self.pair.primary):
@@ -226,28 +230,19 @@ class StreamHistory:
     def _promote(self, standby: Region, *, planned: bool) -> None:
         """Without a command, an update alone has raised the epoch, and no request names the old primary."""
         pair, by_command = self.pair, self.dice.is_hit()
-        if self.limit:
-            self._ask_commands(standby, planned=planned)
+        self._note_removals()
         missed = pair.epoch - standby.role["epoch"]
         (pair.switch_over if planned else pair.fail_over)(standby, by_command=by_command)
         self.promotions.append(Promotion(standby.name, planned, by_command, missed))
         for retention in self.retentions.values():
-            retention.note_promotion(pair.primary)
+            retention.note_promotion(pair.primary, self.lag)
         self._reconnect_clients()
-
-    def _ask_commands(self, standby: Region, *, planned: bool) -> None:
-        """Nothing may be on its way to the standby, since its arrival would remove more."""
-        primary = self.pair.primary
-        if primary in self.pair.list_heard(standby):
-            standby.wait_for_streams(primary)
-        for retention in self.retentions.values():
-            retention.ask_commands(primary, standby, planned=planned)
 
     def _cut(self, region: Region) -> None:
         pair = self.pair
         bindings = ("exchanges", "/", self.name, "bindings", "source")
         for standby in pair.list_others(pair.primary):
-            (standby.wait_for_streams if self.limit else standby.catch_up)(pair.primary)
+            standby.catch_up(pair.primary)
             wait_until(lambda region=standby: len(region.get(*bindings) or ()) == len(self.streams))
         pair.cut(region)
         self.is_cut = True

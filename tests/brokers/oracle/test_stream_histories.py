@@ -36,8 +36,9 @@ def check_history(seed, plain, pair):
     for stream, retention in history.retentions.items():
         print(
             f"{stream.name}, limited to {history.limit} bytes: primaries removed "
-            f"{len(retention.removed)} messages, and the commands named {len(retention.named)}"
+            f"{len(retention.removed)} messages"
         )
+        assert retention.lost == set()
     assert [history.list_skipped(reader) for reader in history.readers] == [[]] * 8
     assert [history.list_needless_repeats(reader) for reader in history.readers] == [[]] * 8
     if all(one.planned for one in history.promotions) and not history.limit:

@@ -83,7 +83,6 @@ def test_a_stream_repeats_only_the_lost_messages_after_a_failover_and_a_failback
             "a.b",
             "m-1",
         )
-        # With the header that says where it came from.
         channel.basic_publish("", "log", body, properties)
         publish(channel, "log", later)
     everything = [*first, first[0], *later, *tail]
@@ -95,7 +94,7 @@ def test_a_stream_repeats_only_the_lost_messages_after_a_failover_and_a_failback
     wait_for_length(stack, "west", "log", len(everything))
 
 
-def test_sub_batches_are_replicated_and_entries_that_are_no_amqp_are_named(stack):
+def test_sub_batches_and_entries_that_are_no_amqp_are_replicated(stack):
     async def send_batches(producer):
         for compression in (CompressionType.No, CompressionType.Gzip):
             await producer.send_sub_entry("batched", [AMQPMessage(body=b"x")] * 10, compression)
@@ -107,8 +106,4 @@ def test_sub_batches_are_replicated_and_entries_that_are_no_amqp_are_named(stack
     publish_natively(stack, "batched", send_batches)
     wait_for_length(stack, "west", "batched", 21)
     publish_natively(stack, "raw", send_bytes)
-    poll_until(
-        lambda: "shop/raw" in str(stack.status_now()["failover"]["west"]["reasons"]),
-        stack.status_now,
-    )
-    assert stack.status_now()["failover"]["west"]["ready"] is False
+    wait_for_length(stack, "west", "raw", 1)

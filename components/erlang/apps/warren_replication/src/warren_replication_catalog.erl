@@ -1,7 +1,7 @@
 %% Reads the region's queues and definitions for a sender, and again only when they change.
 -module(warren_replication_catalog).
 
--export([new/2, refresh/1, list_opaque/1, has_unnamed/1, describe_region/1, take_export/1,
+-export([new/2, refresh/1, has_unnamed/1, describe_region/1, take_export/1,
          exported_until/1, format_name/1]).
 
 -export_type([catalog/0]).
@@ -14,7 +14,7 @@
 %% unnamed: whether a queue has no id yet. exported: when the export was last known to be true.
 -record(catalog, {peer :: binary(), config :: warren_replication_config:config(),
                   position :: warren_replication_metadata:position(),
-                  unnamed = false :: boolean(), opaque = [] :: [binary()], region = #{} :: map(),
+                  unnamed = false :: boolean(), region = #{} :: map(),
                   export = none :: none | warren_replication_definitions:export(),
                   is_exported = false :: boolean(), is_following = false :: boolean(),
                   exported :: time(), next_export :: time()}).
@@ -57,7 +57,6 @@ read_queues(#catalog{peer = Peer, config = Config} = Catalog) ->
     Relay = not lists:member(warren_replication_role:read_primary(), [none, Peer]),
     {#{Id => Queue || #{id := Id} = Queue <- Named ++ Views},
      Catalog#catalog{is_exported = false, unnamed = length(Named) < length(All),
-                     opaque = [format_name(Stream) || #{opaque := true} = Stream <- Named],
                      region = #{cluster => rabbit_nodes:persistent_cluster_id(), relay => Relay}}}.
 
 -spec export(time(), catalog()) -> catalog().
@@ -79,9 +78,6 @@ read_export(IsFollowing, Config) ->
         #{} = Export when IsFollowing -> Export#{serving := none};
         Export -> Export
     end.
-
--spec list_opaque(catalog()) -> [binary()].
-list_opaque(#catalog{opaque = Names}) -> Names.
 
 -spec has_unnamed(catalog()) -> boolean().
 has_unnamed(#catalog{unnamed = Unnamed}) -> Unnamed.

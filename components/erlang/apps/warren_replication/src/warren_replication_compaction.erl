@@ -45,7 +45,7 @@ rewrite(Key, Run) ->
         Messages ->
             warren_replication_store:command({rewrite, Key,
                                               [{Last, Entry} || {Last, #{entry := Entry}} <- Run],
-                                              length(Messages),
+                                              lists:sum([element(1, measure(Batch)) || {_, Batch} <- Run]),
                                               warren_replication_payload:join(Messages)})
     catch
         exit:batch_was_compacted -> ok

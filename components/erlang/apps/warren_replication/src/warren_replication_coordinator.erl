@@ -53,6 +53,7 @@ list_workers(#{peers := Peers} = Config, true) ->
                                   {compaction, warren_replication_compaction},
                                   {expiry, warren_replication_expiry}, {opening, warren_replication_opening},
                                   {mismatches, warren_replication_mismatches},
+                                  {retention, warren_replication_retention},
                                   {links, warren_replication_primary_links}]]
         ++ [{{Kind, Peer}, {Module, run, [Peer, Config]}}
             || Peer := _ <- Peers,

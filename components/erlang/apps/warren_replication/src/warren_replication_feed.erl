@@ -29,9 +29,9 @@
 
 %% changed: the queues to look at, with the time until which they had not changed. behind: those that are not
 %% sent whole, with the time of their last turn. silent: since when queues can't be read. unverified: those
-%% that may have gone back in time. suspect: whether the region has. reader: the receiver's cluster.
-%% batches: those of the next part. described: what the last pass has said of the region.
--record(feed, {catalog :: warren_replication_catalog:catalog(), reader :: binary(), suspect :: boolean(),
+%% that may have gone back in time. suspect: whether the region has. reader: the receiver's cluster and
+%% format. batches: those of the next part. described: what the last pass has said of the region.
+-record(feed, {catalog :: warren_replication_catalog:catalog(), reader :: map(), suspect :: boolean(),
                cursors :: #{id() => warren_replication_cursor:cursor()}, unverified :: #{id() => []},
                watchers :: warren_replication_watcher:watchers(),
                progress :: warren_replication_progress:progress(), changed :: #{id() => time()},
@@ -59,7 +59,8 @@
 new(Peer, #{cursors := LastIndexes} = Request, Suspect, Config) ->
     Stamps = maps:get(stamps, Request, #{}),
     Ids = maps:keys(LastIndexes),
-    #feed{catalog = warren_replication_catalog:new(Peer, Config), reader = maps:get(cluster, Request, <<>>),
+    #feed{catalog = warren_replication_catalog:new(Peer, Config),
+          reader = maps:merge(#{cluster => <<>>}, maps:with([cluster, format], Request)),
           cursors = #{Id => warren_replication_cursor:new(Last, maps:get(Id, Stamps, none))
                       || Id := Last <- LastIndexes},
           suspect = Suspect, unverified = maps:from_keys(Ids, []),
@@ -87,8 +88,8 @@ ask_unsent(Id, #feed{queues = Queues, cursors = Cursors, orphaned = Orphaned} = 
     end.
 
 -spec plan_read(list(), non_neg_integer(), feed()) -> fun(() -> #{id() => warren_replication_logs:result()}).
-plan_read(Reads, Budget, #feed{catalog = Catalog, reader = Cluster}) ->
-    Reader = (warren_replication_catalog:describe_region(Catalog))#{cluster := Cluster},
+plan_read(Reads, Budget, #feed{catalog = Catalog, reader = Receiver}) ->
+    Reader = maps:merge(warren_replication_catalog:describe_region(Catalog), Receiver),
     fun() -> warren_replication_logs:read(Reads, Budget, Reader) end.
 
 %% Takes a quorum queue's messages that were read outside a pass, and returns their last index. The next pass
@@ -300,7 +301,6 @@ describe_pass(#feed{catalog = Catalog, progress = Progress, cursors = Cursors, s
       waiting => lists:sum([warren_replication_cursor:count_waiting(maps:get(Id, Cursors))
                             || Id := _ <- Feed#feed.behind]),
       unreadable => [warren_replication_catalog:format_name(find_queue(Id, Feed)) || Id <- Unreadable],
-      opaque => lists:sublist(warren_replication_catalog:list_opaque(Catalog), ?NAMED),
       ended => Feed#feed.ended, effort => Feed#feed.effort}.
 
 -spec find_queue(id(), feed()) -> warren_replication_queues:queue().

@@ -1,20 +1,23 @@
 %% Writes the parts that a receiver has got to the store, and reports how far the replica is.
 -module(warren_replication_intake).
 
--export([open/3, store/2]).
+-export([open/3, store/2, is_outdated/1]).
 
 -export_type([intake/0]).
 
 %% commands: the number of those that the store has of this session. orphans: as they were at `swept`.
+%% format: that in which the session gets streams' entries.
 -record(intake, {source :: binary(), session :: binary(), config :: warren_replication_config:config(),
                  commands = 0 :: non_neg_integer(), orphans :: warren_replication_orphans:orphans(),
-                 swept = 0 :: integer()}).
+                 swept = 0 :: integer(), format :: 1 | 2}).
 -opaque intake() :: #intake{}.
 
 %% Milliseconds between two writes while the other region's queues do not change.
 -define(IDLE_WRITES, 5000).
 %% The most bytes of messages in an entry of the log. Ra limits what it has in memory by entries.
 -define(PIECE, 262_144).
+%% Milliseconds for which the other brokers are asked for their release.
+-define(PATIENCE, 250).
 
 %% Starts a session, and returns what its first request says of the store.
 -spec open(binary(), binary(), warren_replication_config:config()) -> {map(), intake()}.
@@ -22,10 +25,32 @@ open(Source, Session, Config) ->
     warren_replication_status:update({replica, Source}, #{drained => []}),
     Stored = warren_replication_store:command({open, Source, Session}),
     warren_replication_history:record_session(Source, Stored, Config),
-    {maps:merge(warren_replication_store:inspect(describe_cursors, [Source]),
-                warren_replication_retained:describe()),
-     #intake{source = Source, session = Session, config = Config,
+    Format = choose_format(),
+    {(maps:merge(warren_replication_store:inspect(describe_cursors, [Source]),
+                 warren_replication_retained:describe()))#{format => Format},
+     #intake{source = Source, session = Session, config = Config, format = Format,
              orphans = warren_replication_orphans:list(Source)}}.
+
+%% Says whether the region's last broker has been upgraded since the session began.
+-spec is_outdated(intake()) -> boolean().
+is_outdated(#intake{format = Format}) -> Format =:= 1 andalso choose_format() =:= 2.
+
+%% A broker of warren 0.11.0 can't append a run, and would send a copied one back as this region's own. The
+%% store remembers that none is left, since a broker that is down does not answer.
+-spec choose_format() -> 1 | 2.
+choose_format() ->
+    case warren_replication_store:inspect(accepts_runs, [])
+        orelse are_brokers_upgraded() andalso warren_replication_store:command(accept_runs) =:= ok of
+        true -> 2;
+        false -> 1
+    end.
+
+-spec are_brokers_upgraded() -> boolean().
+are_brokers_upgraded() ->
+    Brokers = rabbit_nodes:list_members(),
+    Function = [warren_replication_machine, accepts_runs, 1],
+    Brokers -- nodes([this, visible]) =:= [] andalso
+        lists:usort(erpc:multicall(Brokers, erlang, function_exported, Function, ?PATIENCE)) =:= [{ok, true}].
 
 -spec store([map(), ...], intake()) -> intake().
 store(Received, #intake{source = Source, swept = Swept} = Intake) ->
@@ -82,7 +107,7 @@ cut_batch(#{payload := <<Piece:?PIECE/binary, Rest/binary>>} = Batch) ->
 cut_batch(Batch) -> [{append, Batch}].
 
 -spec report_part(binary(), map()) -> ok.
-report_part(Source, #{opaque := Opaque} = Part) ->
+report_part(Source, Part) ->
     Fields = [complete_until, acknowledged_until, waiting, unreadable, answered, drained],
     case Part of
         #{definitions := _} ->
@@ -90,8 +115,4 @@ report_part(Source, #{opaque := Opaque} = Part) ->
         _ -> ok
     end,
     warren_replication_status:update({replica, Source}, maps:with(Fields, Part)),
-    case Opaque of
-        [] -> warren_replication_status:clear_error({streams, Source});
-        _ -> warren_replication_status:record_error({streams, Source}, {text, lists:join(", ", Opaque)})
-    end,
     warren_replication_status:clear_error({receiver, Source}).

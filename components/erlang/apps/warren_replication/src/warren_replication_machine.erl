@@ -8,7 +8,7 @@
 -export([init/1, apply/3, live_indexes/1, overview/1, version/0, which_module/1]).
 -export([summarize/1, list_queues/2, list_batches/4, get_definitions/2, list_taken/1]).
 -export([is_upgraded/1, get_checkpoint/2, describe_cursors/2, list_detached/2, list_work/3, list_claims/1,
-         list_unskipped/3, count_messages/3, find_definition/3, find_served/2]).
+         list_unskipped/3, count_messages/3, find_definition/3, find_served/2, accepts_runs/1]).
 
 -export_type([state/0, command/0, key/0]).
 
@@ -23,9 +23,9 @@
 %% A region and one of its queues.
 -type key() :: {binary(), id()}.
 %% garbage: bytes of the log that a snapshot would free. checkpoints: this region's own, by receiver; only
-%% format 2 has them.
+%% format 2 has them. runs: each broker of the region can take a stream's entries as runs.
 -opaque state() :: #{replicas := #{binary() => replica()}, garbage := non_neg_integer(),
-                     checkpoints => #{binary() => checkpoint()}}.
+                     checkpoints => #{binary() => checkpoint()}, runs => true}.
 %% Commands are stored, and keep their names. `set_aside` quarantines messages.
 -type command() :: {open, Source :: binary(), Session :: binary()} |
                    {session, Source :: binary(), {binary(), pos_integer()},
@@ -36,7 +36,7 @@
                    {retain, Sources :: [binary()]} |
                    {checkpoint, Receiver :: binary(), checkpoint()} | {drop, key(), ranges()} |
                    {skip, Source :: binary(), last_indexes()} | {set_aside, key(), {map(), ranges()}} |
-                   {returned | forget, key()} |
+                   {returned | forget, key()} | accept_runs |
                    {notice, Source :: binary(), warren_replication_replica:notice()}.
 
 -define(SNAPSHOT_AFTER, 16_777_216).
@@ -112,6 +112,7 @@ execute_format_2(_, {forget, {Source, Id}}, State) ->
 execute_format_2(_, {notice, Source, Notice}, State) ->
     put_replica(Source, {warren_replication_replica:add_notice(Notice, find_replica(Source, State)), 0},
                 State);
+execute_format_2(_, accept_runs, State) -> State#{runs => true};
 execute_format_2(_, _, State) -> State.
 
 %% Format 1 believes any region's claims, and its log has to be applied as it was.
@@ -231,6 +232,9 @@ list_unskipped(Source, Claimant, State) ->
 
 -spec is_upgraded(state()) -> boolean().
 is_upgraded(State) -> is_map_key(checkpoints, State).
+
+-spec accepts_runs(state()) -> boolean().
+accepts_runs(State) -> is_map_key(runs, State).
 
 -spec get_checkpoint(binary(), state()) -> none | checkpoint().
 get_checkpoint(Peer, State) -> maps:get(Peer, maps:get(checkpoints, State, #{}), none).

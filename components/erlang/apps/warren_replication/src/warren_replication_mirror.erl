@@ -14,6 +14,8 @@
 
 %% Milliseconds.
 -define(CONFIRM_TIMEOUT, 60_000).
+%% Bytes that a run's chunk and the gap before it take at most, beside the entries and the Bloom filter.
+-define(OVERHEAD, 512).
 
 %% A standby takes its offsets from the primary alone, which relays the other regions' messages. It takes a
 %% message from another region only if that message has waited long, and its region still sends more.
@@ -76,22 +78,32 @@ append_here({Writer, _} = Stream, Mode, Messages) ->
     Sent = lists:foldl(fun(#{tracking := More}, All) -> maps:merge(All, More) end, #{}, Notes),
     Update = #{tracking => import_offsets(Sent, Stream, Entries),
                own => lists:any(fun(Noted) -> maps:get(own, Noted, false) end, Notes)},
+    make_room(Writer, Mode, Entries, lists:last(Messages)),
     Plan = fun(Head) -> warren_replication_placement:plan_append(Mode, {Entries, Update}, Head) end,
     {Count, Chunk} =
         warren_replication_writer:extend(Writer, case Mode of late -> own; _ -> copies end, Plan),
     warren_replication_writer:await_commit({Writer, Chunk}, ?CONFIRM_TIMEOUT),
     Count.
 
-%% An entry that 0.9.0 or earlier has stored has no Bloom filter, and only the filter values of AMQP's
-%% messages.
+-spec make_room(pid(), mode(), [entry()], noted()) -> ok.
+make_room(Writer, Mode, Entries, {{Until, _, _}, #{kept := Kept}})
+  when Mode =:= follow; Mode =:= take_over; Mode =:= relay ->
+    Copied = iolist_size([[Data, Filter] || #{data := Data, filter := Filter} <- Entries]),
+    warren_replication_retention:make_room(Writer, Kept, Copied + ?OVERHEAD * length(Entries), Until);
+make_room(_, _, _, _) -> ok.
+
+%% A message that 0.9.0 or earlier has stored has no Bloom filter, and only the filter value of AMQP.
 -spec to_entry(noted()) -> entry().
-to_entry({{Index, _, {Producer, At, Values, Message}}, Notes}) ->
+to_entry({{Index, _, {Cluster, Producer, At, Count, Data}}, Notes}) ->
+    #{offset => Index - 1, behind => maps:get(behind, Notes, false), origin => {Cluster, Producer, At},
+      count => Count, data => Data, filter => maps:get(filter, Notes, <<>>)};
+to_entry({{Index, Time, {Producer, At, Values, Message}}, Notes}) ->
     Filter = case Notes of
                  #{filter := Sent} -> Sent;
                  _ -> warren_replication_osiris:build_filter(Values)
              end,
-    #{offset => Index - 1, behind => maps:get(behind, Notes, false), origin => {Producer, At},
-      message => Message, filter => Filter};
+    Entry = <<0:1, (byte_size(Message)):31, Message/binary>>,
+    to_entry({{Index, Time, {none, Producer, At, 1, Entry}}, Notes#{filter => Filter}});
 to_entry({{Index, _, _}, Notes}) -> #{offset => Index - 1, behind => maps:get(behind, Notes, false)}.
 
 %% A reader's next message may be in the stream, among these entries, or still to come.
@@ -101,10 +113,11 @@ import_offsets(Sent, _, _) when map_size(Sent) =:= 0 -> Sent;
 import_offsets(Sent, {Writer, _} = Stream, Entries) ->
     Head = warren_replication_writer:read_head(Writer),
     #{offset := Last} = lists:last(Entries),
-    Moved = [{Offset, Index - 1} || #{offset := Offset, origin := {_, Index}} <- Entries, Index - 1 > Offset],
+    Moved = [Run || #{offset := Offset, origin := {_, _, Index}} = Run <- Entries, Index - 1 > Offset],
     Import = fun({offset, Reader}, Stored) ->
                      lists:min([Last, warren_replication_offsets:import_offset({Reader, Stored}, Stream, Head)
-                                | [max(0, Offset - 1) || {Offset, Origin} <- Moved, Origin > Stored]]);
+                                | [max(0, Offset - 1)
+                                   || Offset <- warren_replication_offsets:list_unread(Stored, Moved)]]);
                 (_, Sequence) -> Sequence
              end,
     maps:map(Import, Sent).

@@ -153,10 +153,12 @@ has_reached(Writer, Offset) ->
 %% A stream that stays only goes back to its writer's own way of ending a segment.
 -spec prepare_here(pid(), step()) -> ok.
 prepare_here(Writer, stay) ->
+    warren_replication_retention:keep_all(Writer, 0),
     {ok, _} = warren_replication_writer:extend(Writer, own, fun(_) -> {[], ok} end),
     ok;
 prepare_here(Writer, {jump, Epoch}) -> prepare_here(Writer, {jump, Epoch, #{}});
 prepare_here(Writer, {jump, Epoch, Unseen}) ->
+    warren_replication_retention:keep_all(Writer, (Epoch + 1) * warren_replication_placement:smallest_jump()),
     Plan = fun(Head) -> {warren_replication_placement:plan_jump(Epoch, Unseen, Head), ok} end,
     {ok, Chunk} = warren_replication_writer:extend(Writer, own, Plan),
     warren_replication_writer:await_commit({Writer, Chunk}, ?TIMEOUT).

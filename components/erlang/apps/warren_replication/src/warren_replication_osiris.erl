@@ -2,7 +2,8 @@
 -module(warren_replication_osiris).
 
 -export([find_writer/2, read_bounds/1, is_committed/1, read/3, read_chunks/3, find_chunk/2, list_segments/1,
-         find_first_within/2, find_last_chunk/1, build_filter/1, write/3]).
+         count_bytes/2, find_last_chunk/1, build_filter/1, write/3]).
+-export([find_record/1, read_retention/1, set_retention/2, list_replicas/1]).
 %% Called at the writer.
 -export([find_chunk_end/2]).
 
@@ -17,6 +18,27 @@ find_writer(Vhost, Name) ->
         Writer when is_pid(Writer) -> Writer;
         _ -> exit({no_leader, Name})
     end.
+
+%% It runs on the writer's node.
+-spec find_record(pid()) -> tuple().
+find_record(Writer) ->
+    {ok, Record} = rabbit_amqqueue:lookup(maps:get(reference, osiris_util:get_reader_context(Writer))),
+    Record.
+
+%% Returns the limits that a stream's arguments and policies give its members.
+-spec read_retention(Record :: tuple()) -> [{max_bytes | max_age, non_neg_integer()}].
+read_retention(Record) -> maps:get(retention, rabbit_stream_queue:update_stream_conf(Record, #{})).
+
+%% The member applies them at once, and keeps them until it restarts or a policy changes them.
+-spec set_retention(Member :: pid(), [{max_bytes | max_age, non_neg_integer()}]) -> ok | {error, term()}.
+set_retention(Member, Limits) -> osiris:update_retention(Member, Limits).
+
+%% Returns the stream's other members on connected brokers. It runs on the writer's node.
+-spec list_replicas(pid()) -> [pid()].
+list_replicas(Writer) ->
+    #{name := Id} = amqqueue:get_type_state(find_record(Writer)),
+    {ok, Members} = rabbit_stream_coordinator:members(Id),
+    [Member || _ := {Member, replica} <- maps:with(nodes(), Members), is_pid(Member)].
 
 %% Returns the first offset, and the one after the last that is committed.
 -spec read_bounds(pid()) -> {non_neg_integer(), non_neg_integer()}.
@@ -47,15 +69,18 @@ is_committed(Writer) ->
     #{committed_chunk_id := Committed, last_chunk_id := Last} = osiris:get_stats(Writer),
     Committed =:= Last.
 
-%% Returns the entries from one offset to before another, until a budget of bytes is spent, the offset at
-%% which to go on, and the last chunk. Not every offset has an entry. It runs on the writer's node.
+%% Returns the messages from one offset to before another, until a budget of bytes is spent, the offset at
+%% which to go on, and the last chunk. Not every offset has one. It runs on the writer's node.
 -spec read(pid(), {non_neg_integer(), non_neg_integer()}, integer()) ->
-          {[warren_replication_chunks:entry()], non_neg_integer(), stamp()}.
-read(Writer, Range, Budget) ->
-    {Chunks, Next, Stamp} = read_chunks(Writer, Range, Budget),
-    {lists:append([Entries || #{entries := Entries} <- Chunks]), Next, Stamp}.
+          {[{non_neg_integer(), binary()}], non_neg_integer(), stamp()}.
+read(Writer, {From, Until}, Budget) ->
+    {Chunks, Next, Stamp} = read_chunks(Writer, {From, Until}, Budget),
+    {[Message || #{first := First, data := Data} <- Chunks,
+                 {Offset, _} = Message <- warren_replication_chunks:list_messages(First, Data),
+                 Offset >= From, Offset < Until],
+     Next, Stamp}.
 
-%% Returns the same entries in their chunks, and the chunks that have only tracking data.
+%% Returns the whole chunks with these offsets, also those that have only tracking data.
 -spec read_chunks(pid(), {non_neg_integer(), non_neg_integer()}, integer()) ->
           {[chunk()], non_neg_integer(), stamp()}.
 read_chunks(_, {From, Until}, _) when From >= Until -> {[], From, none};
@@ -77,11 +102,9 @@ read_chunks(Log, {From, Until}, Budget, Read) ->
                 %% It tells of the next chunk.
                 #{type := snapshot, next := After} = Chunk ->
                     read_chunks(Next, {max(From, After), Until}, Budget, [Chunk | Read]);
-                #{entries := All, next := After} = Chunk ->
-                    Entries = [Entry || {Offset, _} = Entry <- All, Offset >= From, Offset < Until],
-                    Bytes = lists:sum([byte_size(Data) || {_, Data} <- Entries, is_binary(Data)]),
-                    read_chunks(Next, {max(From, min(Until, After)), Until},
-                                Budget - max(Bytes, byte_size(Binary)), [Chunk#{entries := Entries} | Read])
+                #{next := After} = Chunk ->
+                    read_chunks(Next, {max(From, min(Until, After)), Until}, Budget - byte_size(Binary),
+                                [Chunk | Read])
             end;
         {end_of_stream, Last} -> close(Last, Read, max(From, min(Until, osiris_log:next_offset(Last))));
         false -> close(Log, Read, From)
@@ -110,18 +133,13 @@ list_segments(Writer) ->
     {ok, Files} = file:list_dir(Directory),
     lists:sort([Offset || File <- Files, {Offset, ".index"} <- [string:to_integer(File)]]).
 
-%% Returns the first offset of the last segments that fit into so many bytes, as retention keeps them. It runs
-%% on the writer's node.
--spec find_first_within(pid(), integer()) -> non_neg_integer().
-find_first_within(Writer, Bytes) ->
+%% Returns the size of the segments with the offsets from one on. It runs on the writer's node.
+-spec count_bytes(pid(), non_neg_integer()) -> non_neg_integer().
+count_bytes(Writer, From) ->
     #{dir := Directory} = osiris_util:get_reader_context(Writer),
-    {_, Next} = read_bounds(Writer),
-    Keep = fun(Offset, {First, Room}) ->
-                   File = filename:join(Directory, io_lib:format("~20..0b.segment", [Offset])),
-                   Left = Room - filelib:file_size(File),
-                   {case Left >= 0 of true -> Offset; false -> First end, Left}
-           end,
-    element(1, lists:foldr(Keep, {Next, Bytes}, list_segments(Writer))).
+    {Earlier, Later} = lists:splitwith(fun(First) -> First =< From end, list_segments(Writer)),
+    lists:sum([filelib:file_size(filename:join(Directory, io_lib:format("~20..0b.segment", [First])))
+               || First <- lists:sublist(lists:reverse(Earlier), 1) ++ Later]).
 
 %% Returns the Bloom filter of a chunk with these filter values.
 -spec build_filter([binary()]) -> binary().

@@ -3,23 +3,28 @@
 %% In format 2 each message is a term of its own, so that one which a region can't decode spoils no other.
 %% Format 1, which a store may still hold, is one term with all of them.
 %%
-%% A stream's message may have notes: a second term behind its own.
+%% In a stream's batch one message stands for a run (warren_replication_runs), and has the run's last index.
+%% It may have notes: a second term behind its own.
 -module(warren_replication_payload).
 
--export([encode/1, encode_noted/1, join/1, split/1, decode/1, decode_notes/1, decode_term/1]).
+-export([encode/1, encode_noted/1, join/1, split/1, decode/1, decode_notes/1, decode_term/1,
+         find_span/1]).
 
--export_type([message/0, encoded/0, stream_entry/0, notes/0]).
+-export_type([message/0, encoded/0, annotated/0, run/0, notes/0]).
 
 -type index() :: warren_replication_ranges:index().
 %% time: when it entered its queue, in milliseconds since 1970 by its region's clock. content: RabbitMQ's
-%% `mc`; of a stream an entry, or [] as a placeholder.
+%% `mc`; of a stream a run, an annotated message, or [] as a placeholder.
 -type message() :: {index(), Time :: integer(), Content :: tuple() | []}.
 -type encoded() :: {index(), Time :: integer(), binary()}.
-%% The stream that it was published to and its index there, its filter value if any, and its sections.
--type stream_entry() :: {warren_replication_wire:id(), index(), [binary()], binary()}.
+%% The origin of its last message, the number of its messages, and its entries.
+-type run() :: {Cluster :: binary(), warren_replication_wire:id(), index(), pos_integer(), binary()}.
+%% As warren 0.11.0 sends and stores it: the stream that it was published to and its index there, its filter
+%% value if any, and its sections.
+-type annotated() :: {warren_replication_wire:id(), index(), [binary()], binary()}.
 %% filter: the Bloom filter of its chunk. The other keys are as in warren_replication_placement.
 -type notes() :: #{filter => binary(), behind => true, tracking => warren_replication_chunks:tracking(),
-                   own => boolean()}.
+                   own => boolean(), kept => warren_replication_retention:kept()}.
 
 -define(FORMAT, 2).
 -define(PROTOCOLS, [mc_amqp, mc_amqpl, mc_mqtt]).
@@ -58,6 +63,15 @@ split_messages(<<Index:64, Time:64/signed, Size:32, Data:Size/binary, Rest/binar
     [{Index, Time, Data} | split_messages(Rest)];
 split_messages(_) -> error({invalid, payload}).
 
+%% Returns the first and the last index that a message stands for.
+-spec find_span(encoded()) -> {integer(), index()}.
+find_span({Index, _, <<131, 104, 5, _/binary>>} = Encoded) ->
+    case decode([Encoded]) of
+        {[{_, _, {_, _, _, Count, _}}], []} -> {Index - Count + 1, Index};
+        _ -> {Index, Index}
+    end;
+find_span({Index, _, _}) -> {Index, Index}.
+
 %% Returns the messages that this region can decode, and the indexes of the others.
 -spec decode([encoded()]) -> {[message()], [index()]}.
 decode(Encoded) ->
@@ -85,6 +99,7 @@ decode_notes({_, _, Data}) ->
 is_note(filter, Filter) -> is_binary(Filter) andalso byte_size(Filter) >= 16 andalso byte_size(Filter) < 256;
 is_note(behind, Value) -> Value =:= true;
 is_note(own, Value) -> is_boolean(Value);
+is_note(kept, {First, Limit}) -> is_integer(First) andalso First >= 0 andalso is_integer(Limit);
 is_note(tracking, #{} = Tracking) -> lists:all(fun is_tracked/1, maps:to_list(Tracking));
 is_note(_, _) -> false.
 
@@ -118,6 +133,12 @@ is_content({mc, Protocol, _, #{} = Annotations}) ->
     lists:member(Protocol, ?PROTOCOLS) andalso
         lists:all(fun(Value) -> is_integer(Value) orelse Value =:= undefined end,
                   maps:values(maps:with([ttl, delivery_count], Annotations)));
+is_content({Cluster, Id, At, Count, <<Data/binary>>}) when Count > 0, Count < 1 bsl 32, At >= Count ->
+    warren_replication_chunks:is_origin({Cluster, Id, At})
+        andalso case warren_replication_chunks:count_entries(Data) of
+                    {Entries, Count} -> Entries < 1 bsl 16;
+                    _ -> false
+                end;
 is_content({Id, At, Filter, Sections}) when byte_size(Id) < 256, is_integer(At), length(Filter) < 2 ->
     At > 0 andalso At < 1 bsl 59 andalso lists:all(fun is_binary/1, [Id, Sections | Filter]);
 is_content(Content) -> Content =:= [].

@@ -30,10 +30,10 @@
 %% only those entries are done that the stream already has. relay: such a source's messages have waited long;
 %% they keep their offsets, and nothing else of that source takes one.
 -type mode() :: follow | take_over | late | append | wait | relay.
-%% offset: in the source. behind: the source has jumped since. origin: the stream that the message was
-%% published to, and its index there. An entry without one is the last offset of a gap.
--type entry() :: #{offset := offset(), behind := boolean(), origin => {binary(), pos_integer()},
-                   message => binary(), filter => binary()}.
+%% A run (warren_replication_runs) at its offset in the source, or only the last offset of a gap. behind: the
+%% source has jumped since. The origin has no cluster if the message's annotation names it.
+-type entry() :: #{offset := offset(), behind := boolean(), count => pos_integer(), data => binary(),
+                   origin => {none | binary(), binary(), pos_integer()}, filter => binary()}.
 %% The source's tracking data as of the last entry. own: whether clients have written it there.
 -type update() :: #{tracking := tracking(), own := boolean()}.
 %% missed: how many earlier epochs a region has not heard of. rival: whether another one may have its epoch.
@@ -47,11 +47,11 @@
 -define(MISMATCH, {offset, <<"warren.mismatch">>}).
 %% Offsets that a jump leaves out at least: a day at 100,000 messages a second.
 -define(JUMP, 10_000_000_000).
-%% The most messages of a chunk, and the bytes after which it gets no more.
+%% The most messages and bytes of a chunk that joins several runs.
 -define(MESSAGES, 4096).
 -define(BYTES, 262_144).
 
-%% drafts: the last one first. A draft of messages has them in reverse, with their number and bytes.
+%% drafts: the last one first. A draft of messages has their number and bytes.
 -record(plan, {next :: offset(), tracking :: tracking(), floor :: offset(), drafts = [] :: [map()]}).
 
 %% Returns the chunks, and how many of the entries are done with them.
@@ -109,8 +109,7 @@ end_plan(#plan{drafts = Drafts}, #{tracking := Stored} = Head) ->
     end.
 
 -spec end_draft(map()) -> draft().
-end_draft(#{messages := Messages} = Draft) ->
-    maps:without([count, bytes], Draft#{messages := lists:reverse(Messages)});
+end_draft(#{data := Data} = Draft) -> maps:without([count, bytes], Draft#{data := iolist_to_binary(Data)});
 end_draft(Gap) -> Gap.
 
 %% A standby that has jumped itself has readers that went past the primary's messages from before.
@@ -121,24 +120,31 @@ choose_place(Mode, _, _) when Mode =:= follow; Mode =:= take_over -> same;
 choose_place(Mode, _, _) -> Mode.
 
 -spec is_new(entry(), #plan{}) -> boolean().
-is_new(#{origin := {Producer, Index}}, #plan{tracking = Tracking}) ->
+is_new(#{origin := {_, Producer, Index}}, #plan{tracking = Tracking}) ->
     Index > maps:get({sequence, Producer}, Tracking, 0);
 is_new(_, _) -> false.
 
 -spec add_entry(same | late | append | relay, entry(), #plan{}) -> #plan{}.
 add_entry(Place, #{offset := Offset} = Entry, Plan) ->
-    case {is_new(Entry, Plan), Place} of
-        {true, _} when Place =:= same; Place =:= relay ->
-            note_mismatch(Entry, add_message(Entry, 1, add_gap(Offset, 1, Plan)));
-        {true, append} -> note_mismatch(Entry, add_message(Entry, 1, Plan));
-        {true, late} -> add_message(Entry, 0, Plan);
-        {false, same} -> add_gap(Offset + 1, 1, Plan);
-        {false, _} -> Plan
+    case {drop_known(Entry, Plan), Place} of
+        {[#{count := Count} = New], _} when Place =:= same; Place =:= relay ->
+            note_mismatch(New, add_run(New, 1, add_gap(Offset + 1 - Count, 1, Plan)));
+        {[New], append} -> note_mismatch(New, add_run(New, 1, Plan));
+        {[New], late} -> add_run(New, 0, Plan);
+        {[], same} -> add_gap(Offset + 1, 1, Plan);
+        {[], _} -> Plan
     end.
 
+%% Another standby's chunks end elsewhere than the primary's, so the stream may have a part of a run.
+-spec drop_known(entry(), #plan{}) -> [entry()].
+drop_known(#{offset := Offset, origin := {_, Producer, Index}} = Run, #plan{tracking = Tracking}) ->
+    New = Index - maps:get({sequence, Producer}, Tracking, 0),
+    warren_replication_runs:slice({Offset + 1 - New, Offset + 1}, Run);
+drop_known(_, _) -> [].
+
 -spec note_mismatch(entry(), #plan{}) -> #plan{}.
-note_mismatch(#{origin := {_, Next}}, #plan{next = Next} = Plan) -> Plan;
-note_mismatch(#{origin := {_, Index}}, #plan{next = Next, tracking = Tracking} = Plan) ->
+note_mismatch(#{origin := {_, _, Next}}, #plan{next = Next} = Plan) -> Plan;
+note_mismatch(#{origin := {_, _, Index}}, #plan{next = Next, tracking = Tracking} = Plan) ->
     track(#{?MISMATCH => lists:max([Next - 1, Index - 1, maps:get(?MISMATCH, Tracking, 0)])}, Plan).
 
 -spec add_gap(Until :: offset(), Copy :: 0 | 1, #plan{}) -> #plan{}.
@@ -148,20 +154,26 @@ add_gap(Until, Copy, #plan{next = Next, drafts = Drafts} = Plan) ->
     Gap = #{gap => Width, tracking => #{?COPY => Copy}},
     add_gap(Until, Copy, Plan#plan{next = Next + Width, drafts = [Gap | Drafts]}).
 
--spec add_message(entry(), Copy :: 0 | 1, #plan{}) -> #plan{}.
-add_message(#{origin := {Producer, Index}, message := Message, filter := Filter}, Copy,
-            #plan{next = Next, drafts = Drafts} = Plan) ->
-    {#{messages := Messages, count := Count, bytes := Bytes} = Draft, Earlier} =
+%% A run joins the last chunk if it goes on where that ended at their origin.
+-spec add_run(entry(), Copy :: 0 | 1, #plan{}) -> #plan{}.
+add_run(#{origin := {Cluster, Producer, Index}, count := Count, data := Data, filter := Filter}, Copy,
+        #plan{next = Next, drafts = Drafts} = Plan) ->
+    {Before, Origin} = case Cluster of
+                           none -> {none, none};
+                           _ -> {{Cluster, Producer, Index - Count}, {Cluster, Producer, Index}}
+                       end,
+    {#{data := Joined, count := Messages, bytes := Bytes} = Draft, Earlier} =
         case Drafts of
-            [#{filter := Filter, tracking := #{?COPY := Copy}, count := Few, bytes := Small} = Last | Rest]
-              when Few < ?MESSAGES, Small < ?BYTES ->
+            [#{origin := Before, filter := Filter, tracking := #{?COPY := Copy}, count := Few,
+               bytes := Small} = Last | Rest]
+              when Few + Count =< ?MESSAGES, Small + byte_size(Data) =< ?BYTES ->
                 {Last, Rest};
-            _ -> {#{messages => [], count => 0, bytes => 0, filter => Filter, tracking => #{?COPY => Copy}},
+            _ -> {#{data => [], count => 0, bytes => 0, filter => Filter, tracking => #{?COPY => Copy}},
                   Drafts}
         end,
-    Longer = Draft#{messages := [Message | Messages], count := Count + 1,
-                    bytes := Bytes + byte_size(Message)},
-    track(#{{sequence, Producer} => Index}, Plan#plan{next = Next + 1, drafts = [Longer | Earlier]}).
+    Longer = Draft#{data := [Joined, Data], count := Messages + Count, bytes := Bytes + byte_size(Data),
+                    origin => Origin},
+    track(#{{sequence, Producer} => Index}, Plan#plan{next = Next + Count, drafts = [Longer | Earlier]}).
 
 %% Tracking data needs a chunk. Without one, what the source has only copied is an echo of this region's own.
 -spec add_update(update(), #plan{}) -> #plan{}.
@@ -189,16 +201,20 @@ read_floor(#{tracking := Tracking}) -> maps:get(?FLOOR, Tracking, 0).
 %% Returns the offset after which each message has the offset that it has at its origin; -1 if all have.
 %% Releases up to 0.9.0 appended copies at any offset, and left no mark.
 -spec read_mismatch(head()) -> integer().
-read_mismatch(#{next := Next, tracking := Tracking, written := Written}) ->
-    Marked = maps:get(element(2, ?COPY), Written, -1),
+read_mismatch(#{next := Next, tracking := Tracking, written := Written} = Head) ->
+    Marked = find_last_placed(Head),
     Unmarked = [max(Next, Index) - 1
                 || {_, Producer} := Index <- select_origins(Tracking), maps:get(Producer, Written) > Marked],
     lists:max([maps:get(?MISMATCH, Tracking, -1) | Unmarked]).
 
 %% Says whether the plugin has copied the log's last chunk.
 -spec is_copy(Last :: offset(), head()) -> boolean().
-is_copy(Last, #{tracking := Tracking, written := Written}) ->
-    {maps:get(?COPY, Tracking, 0), maps:get(element(2, ?COPY), Written, -1)} =:= {1, Last}.
+is_copy(Last, #{tracking := Tracking} = Head) ->
+    {maps:get(?COPY, Tracking, 0), find_last_placed(Head)} =:= {1, Last}.
+
+%% Returns the first offset of the last chunk that the plugin has written; -1 if the stream knows of none.
+-spec find_last_placed(head()) -> integer().
+find_last_placed(#{written := Written}) -> maps:get(element(2, ?COPY), Written, -1).
 
 %% own: clients or the writer have written it, or an earlier release. late: the plugin has, as this region's.
 -spec classify_chunk(warren_replication_chunks:chunk()) -> own | late | copy.

@@ -1,8 +1,7 @@
 %% This region's quorum queues and streams, and what the plugin keeps among the options of their records.
 -module(warren_replication_queues).
 
--export([list/1, list_streams/1, find/2, find_leader/1, is_current/1, renew_id/2, mark_opaque/1, add_return/2,
-         read_live/1]).
+-export([list/1, list_streams/1, find/2, find_leader/1, is_current/1, renew_id/2, add_return/2, read_live/1]).
 
 -export_type([queue/0, member/0, return/0]).
 
@@ -13,18 +12,16 @@
 -type member() :: {atom() | pid(), node()}.
 %% A region has lost the entries of one of its streams after an index. Here they end before an offset.
 -type return() :: {Region :: binary(), id(), After :: index(), Until :: index()}.
-%% id: none until one could be stored. member: its leader, as the metadata store knows it. opaque: whether it
-%% is a stream with entries that can't be replicated. former: its ids from before it went back in time, oldest
-%% first, each with the index up to which it is still the same. return: in a view of a stream with only these
-%% entries, whose id begins with the stream's.
+%% id: none until one could be stored. member: its leader, as the metadata store knows it. former: its ids
+%% from before it went back in time, oldest first, each with the index up to which it is still the same.
+%% return: in a view of a stream with only these entries, whose id begins with the stream's.
 -type queue() :: #{id := none | id(), type := quorum | stream, vhost := binary(), name := binary(),
-                   arguments := list(), member := member(), opaque := boolean(), former := [{id(), index()}],
+                   arguments := list(), member := member(), former := [{id(), index()}],
                    returns := [return()], return => return()}.
 
 %% Options are deleted with their queue. A queue that is declared again starts at index 0, and RabbitMQ has
 %% nothing that tells it from the earlier one.
 -define(ID, warren_id).
--define(OPAQUE, warren_opaque).
 -define(FORMER, warren_former).
 -define(RETURNS, warren_returns).
 %% Queues that get an id in one call, since each takes a write to the metadata store.
@@ -70,7 +67,7 @@ describe(Record, Type, Member) ->
     {resource, Vhost, queue, Name} = amqqueue:get_name(Record),
     Options = amqqueue:get_options(Record),
     #{id => maps:get(?ID, Options, none), type => Type, vhost => Vhost, name => Name, member => Member,
-      arguments => amqqueue:get_arguments(Record), opaque => is_map_key(?OPAQUE, Options),
+      arguments => amqqueue:get_arguments(Record),
       former => maps:get(?FORMER, Options, []), returns => maps:get(?RETURNS, Options, [])}.
 
 -spec find_leader(#{member := member(), _ => _}) -> member().
@@ -109,10 +106,6 @@ renew_id(#{id := Old, type := Type, former := Former} = Queue, Same) ->
     try update_options(Queue, Renew)
     catch _:Reason:Stack -> warren_replication_faults:fall_back(Queue#{id := none}, Reason, Stack)
     end.
-
--spec mark_opaque(queue()) -> queue().
-mark_opaque(#{opaque := true} = Stream) -> Stream;
-mark_opaque(Stream) -> update_options(Stream, fun(Options) -> Options#{?OPAQUE => true} end).
 
 -spec add_return(queue(), return()) -> queue().
 add_return(Stream, {_, Id, _, _} = Return) ->

@@ -157,9 +157,13 @@ add_part(Binary, #receiver{number = Number, parts = {Parts, Bytes}} = Receiver) 
 store_parts(#receiver{parts = {Parts, _}, intake = Intake} = Receiver) ->
     Stored = Receiver#receiver{intake = warren_replication_intake:store(lists:reverse(Parts), Intake),
                                parts = {[], 0}, stored = Receiver#receiver.number - 1},
-    case lists:any(fun(Part) -> maps:get(awaited, Part, false) end, Parts) of
-        true -> send_request(#{}, Stored);
-        false -> Stored
+    Answered = case lists:any(fun(Part) -> maps:get(awaited, Part, false) end, Parts) of
+                   true -> send_request(#{}, Stored);
+                   false -> Stored
+               end,
+    case warren_replication_intake:is_outdated(Intake) of
+        true -> reopen_session(Answered);
+        false -> Answered
     end.
 
 -spec give_credit(#receiver{}) -> #receiver{}.

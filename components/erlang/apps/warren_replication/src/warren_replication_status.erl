@@ -20,8 +20,7 @@
                        switching => [binary()], opening => warren_replication_opening:opening()}.
 %% replicas: by region; warren_replication_machine:summarize/1, and what its workers have added.
 %% unreleased: how many messages that another region has restored are still in this one's queues, and when
-%% they were counted. streams: their `count`, the epoch for which they are `prepared`, their `mismatches`, and
-%% those that retention has `trimmed`.
+%% they were counted. streams: their `count`, the epoch for which they are `prepared`, and their `mismatches`.
 -type report() :: #{now := integer(), replicas := #{binary() => map()}, unreleased := map(),
                     synchronous := off | map(), streams := map()}.
 -type part() :: unreleased | synchronous | claims | drained | streams |
@@ -162,9 +161,8 @@ clear_error(Worker) ->
     true = ets:delete(?MODULE, {error, Worker}),
     ok.
 
-%% What a region has said of its streams is still true when the region is lost, and a failover asks.
 -spec list_errors(binary()) -> #{atom() => binary()}.
 list_errors(Peer) ->
     Now = erlang:monotonic_time(millisecond),
     #{Kind => Text || [Kind, Time, Text] <- ets:match(?MODULE, {{error, {'$1', Peer}}, {'$2', '$3'}}),
-                      Kind =/= sender, Kind =:= streams orelse Now - Time < ?ERROR_LASTS}.
+                      Kind =/= sender, Now - Time < ?ERROR_LASTS}.

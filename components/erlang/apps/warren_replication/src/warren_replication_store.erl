@@ -59,9 +59,11 @@ read_messages(Batches) ->
 select_live(#{live := Live} = Batch, Entries) ->
     Pieces = [find_payload(maps:get(Index, Entries))
               || Index <- warren_replication_batches:list_entries(Batch)],
-    Wanted = maps:from_keys(warren_replication_ranges:to_list(Live), []),
-    [Message || {Index, _, _} = Message <- warren_replication_payload:split(iolist_to_binary(Pieces)),
-                is_map_key(Index, Wanted)].
+    Messages = warren_replication_payload:split(iolist_to_binary(Pieces)),
+    Stored = warren_replication_ranges:from_list([Index || {Index, _, _} <- Messages]),
+    Indexes = warren_replication_ranges:to_list(warren_replication_ranges:intersect(Stored, Live)),
+    Wanted = maps:from_keys(Indexes, []),
+    [Message || {Index, _, _} = Message <- Messages, is_map_key(Index, Wanted)].
 
 -spec find_payload(tuple()) -> binary().
 find_payload({_, {session, _, _, {piece, Piece}}}) -> Piece;

@@ -5,20 +5,19 @@
 %% of each origin, and drops those that come twice.
 -module(warren_replication_streams).
 
--export([observe/2, read_batches/4, return_entries/2, is_stream/1, is_producer/1, read_origin/2,
-         choose_origin/3]).
+-export([observe/2, read_batches/4, return_entries/2, is_stream/1, is_producer/1, choose_origin/3]).
 
 -export_type([reader/0]).
 
 -type index() :: warren_replication_ranges:index().
 -type stream() :: warren_replication_queues:queue().
 -type chunk() :: warren_replication_chunks:chunk().
-%% cluster: that of the region that reads. relay: whether it wants messages of third regions too.
--type reader() :: #{cluster := binary(), relay := boolean()}.
-%% Where a message was published: the cluster, the stream's id, and its offset there plus one.
--type origin() :: {binary(), warren_replication_wire:id(), index()}.
+%% cluster: that of the region that reads. relay: whether it wants messages of third regions too. format: as
+%% in its request.
+-type reader() :: #{cluster := binary(), relay := boolean(), format => non_neg_integer()}.
+-type origin() :: warren_replication_runs:origin().
+-type run() :: warren_replication_runs:run().
 
--define(ORIGIN, <<"x-warren-origin">>).
 -define(BATCH_BYTES, 262_144).
 %% Bytes that a chunk counts as at least.
 -define(CHUNK_BYTES, 64).
@@ -84,27 +83,27 @@ read_batches(#{member := {Writer, _}} = Stream, {First, Last}, Budget, Reader) -
     case warren_replication_osiris:read_chunks(Writer, {First - 1, Last}, min(Budget, ?BATCH_BYTES)) of
         {_, Next, _} when Next < First -> {interrupted, []};
         {Chunks, Next, Stamp} ->
-            #{payload := Payload} = Batch = build_batch(Chunks, {Next, Last}, Stream, Reader),
-            Read = [Data || #{entries := Entries} <- Chunks, {_, Data} <- Entries, is_binary(Data)],
+            #{payload := Payload} = Batch = build_batch(Chunks, {First, Next, Last}, Stream, Reader),
+            Read = [Data || #{data := Data} <- Chunks],
             Bytes = lists:max([byte_size(Payload), iolist_size(Read), ?CHUNK_BYTES * length(Chunks)]),
             {Result, Rest} = read_batches(Stream, {Next + 1, Last}, Budget - Bytes, Reader),
             {Result, [Batch#{stamp => Stamp} | Rest]}
     end.
 
--spec build_batch([chunk()], {Next :: index(), Last :: index()}, stream(), reader()) -> map().
-build_batch(Chunks, {Next, Last}, Stream, #{relay := IsStandby} = Reader) ->
+%% The chunks have the indexes from First to Next, and the stream ends at Last.
+-spec build_batch([chunk()], {First :: index(), Next :: index(), Last :: index()}, stream(), reader()) ->
+          map().
+build_batch(Chunks, {First, Next, Last}, #{member := {Writer, _}} = Stream, #{relay := IsStandby} = Reader) ->
     Ends = {rabbit_nodes:persistent_cluster_id(), Reader},
-    Converted = [{Offset + 1, convert_entry(Entry, Kind, Stream, Ends), Notes}
-                 || #{entries := Entries, filter := Filter} = Chunk <- Chunks,
-                    Kind <- [warren_replication_placement:classify_chunk(Chunk)],
-                    Notes <- [case Filter of <<>> -> #{}; _ -> #{filter => Filter} end],
-                    {Offset, _} = Entry <- Entries],
-    _ = lists:keymember(opaque, 2, Converted) andalso warren_replication_queues:mark_opaque(Stream),
-    Messages = [Message || {_, Content, _} = Message <- Converted, is_tuple(Content)],
+    Kept = case Reader of #{format := 2} -> warren_replication_retention:describe(Writer); _ -> #{} end,
+    Messages = [{Index, Content, case Filter of <<>> -> Kept; _ -> Kept#{filter => Filter} end}
+                || #{filter := Filter} = Chunk <- Chunks,
+                   Run <- select_runs(Chunk, {First - 1, Next}, Stream, Ends),
+                   {Index, Content} <- encode_run(Run, Stream, Reader)],
     #{tracking := Tracking, own := IsOwn} = Update = export_tracking(Chunks, Stream),
     {Earlier, {_, Final, Noted}} = case lists:keytake(Next, 1, Messages) of
                                        {value, Found, Others} -> {Others, Found};
-                                       false -> {Messages, {Next, [], #{}}}
+                                       false -> {Messages, {Next, [], Kept}}
                                    end,
     Ending = case map_size(Tracking) of 0 -> Noted; _ -> maps:merge(Noted, Update) end,
     Jumped = Last - warren_replication_placement:smallest_jump(),
@@ -116,7 +115,9 @@ build_batch(Chunks, {Next, Last}, Stream, #{relay := IsStandby} = Reader) ->
                  true -> [];
                  false -> [Next]
              end,
-    #{indexes => warren_replication_ranges:from_list([Index || {{Index, _, _}, _} <- Batch]),
+    Spans = [case Content of {_, _, _, Count, _} -> {Index - Count + 1, Index}; _ -> {Index, Index} end
+             || {{Index, _, Content}, _} <- Batch],
+    #{indexes => warren_replication_ranges:union(Spans, []),
       payload => warren_replication_payload:encode_noted(Batch), passed => Passed}.
 
 %% The origins of late messages go with them, so that no third region takes these messages from there again.
@@ -135,61 +136,35 @@ export_tracking(Chunks, #{member := {Writer, _}, name := Name}) ->
     #{tracking => warren_replication_offsets:export_offsets(Stored, {Writer, Name}),
       own => lists:keymember(own, 1, Kinds)}.
 
-%% opaque: it is no AMQP 1.0 message, and so has no place for its origin.
--spec convert_entry(warren_replication_chunks:entry(), own | late | copy, stream(),
-                    {Cluster :: binary(), reader()}) ->
-          skipped | opaque | warren_replication_payload:stream_entry().
-convert_entry({Offset, Data}, Kind, #{name := Name} = Stream, {Here, Reader}) ->
-    try
-        Message = mc_amqp:init_from_stream(Data, #{}),
-        Seal = compute_seal(Message, Name),
-        Own = {Here, find_producer(Offset + 1, Stream), Offset + 1},
-        Carried = case Kind =:= late andalso not is_map_key(return, Stream) of
-                      true -> none;
-                      false -> parse_origin(mc:x_header(?ORIGIN, Message), Seal)
-                  end,
-        case choose_origin(Carried, Own, maps:get(return, Stream, Reader)) of
-            none -> skipped;
-            {Cluster, Producer, Index} ->
-                Text = iolist_to_binary(io_lib:format("~s ~s ~b ~b", [Cluster, Producer, Index - 1, Seal])),
-                Filter = [Value || {utf8, Value} <- [mc:x_header(<<"x-stream-filter-value">>, Message)]],
-                {Producer, Index, Filter,
-                 iolist_to_binary(mc:protocol_state(mc:set_annotation(?ORIGIN, Text, Message)))}
-        end
-    catch
-        _:Reason:Stack -> warren_replication_faults:fall_back(opaque, Reason, Stack)
-    end.
+%% Returns the runs within these offsets that the reader gets, each with the origin with which it is sent.
+-spec select_runs(chunk(), {integer(), integer()}, stream(), {Cluster :: binary(), reader()}) -> [run()].
+select_runs(Chunk, Range, #{name := Name} = Stream, {Here, Reader}) ->
+    IsLate =
+        warren_replication_placement:classify_chunk(Chunk) =:= late andalso not is_map_key(return, Stream),
+    [Sent || Whole <- warren_replication_runs:list(Chunk, Name),
+             #{offset := Offset, origin := Carried} = Run <- warren_replication_runs:slice(Range, Whole),
+             {_, _, _} = Origin <- [choose_origin(case IsLate of true -> none; false -> Carried end,
+                                                  {Here, find_producer(Offset + 1, Stream), Offset + 1},
+                                                  maps:get(return, Stream, Reader))],
+             Sent <- drop_intact(Run#{origin := Origin}, Stream)].
 
-%% An application that publishes what it has consumed may keep the headers. Then the stream is another one, or
-%% the message has another x-stream-offset.
--spec compute_seal(tuple(), Name :: binary()) -> integer().
-compute_seal(Message, Name) -> erlang:phash2({Name, mc:x_header(<<"x-stream-offset">>, Message)}).
+%% A copied chunk may join messages that their origin still has with messages that it has lost.
+-spec drop_intact(run(), stream()) -> [run()].
+drop_intact(#{offset := Offset, origin := {_, _, Index}} = Run, #{return := {_, _, After, _}}) ->
+    warren_replication_runs:slice({Offset + 1 - (Index - After), Offset + 1}, Run);
+drop_intact(Run, _) -> [Run].
 
-%% Returns the origin that an entry of a stream carries.
--spec read_origin(binary() | compressed, Name :: binary()) -> none | origin().
-read_origin(Data, Name) ->
-    try
-        Message = mc_amqp:init_from_stream(Data, #{}),
-        parse_origin(mc:x_header(?ORIGIN, Message), compute_seal(Message, Name))
-    catch
-        _:Reason:Stack -> warren_replication_faults:fall_back(none, Reason, Stack)
-    end.
+-spec encode_run(run(), stream(), reader()) ->
+          [{index(), warren_replication_payload:run() | warren_replication_payload:annotated()}].
+encode_run(#{offset := Offset, count := Count, data := Data, origin := {Cluster, Producer, At}}, _,
+           #{format := 2}) ->
+    [{Offset + 1, {Cluster, Producer, At, Count, Data}}];
+encode_run(Run, #{name := Name}, _) -> warren_replication_runs:annotate_messages(Run, Name).
 
 %% What a stream has kept from before it went back in time keeps its origin, and so is not appended again.
 -spec find_producer(index(), stream()) -> warren_replication_wire:id().
 find_producer(Index, #{id := Id, former := Former}) ->
     hd([Old || {Old, Same} <- Former, Index =< Same] ++ [Id]).
-
--spec parse_origin(term(), integer()) -> none | origin().
-parse_origin(Header, Seal) ->
-    try
-        {_, Text} = Header,
-        [Cluster, <<"stream-", _:24/binary>> = Id, Offset, Sealed] = binary:split(Text, <<" ">>, [global]),
-        Seal = binary_to_integer(Sealed),
-        {Cluster, Id, binary_to_integer(Offset) + 1}
-    catch
-        error:_ -> none
-    end.
 
 %% Returns the origin with which a message is sent, or none if the reader does not get it. Pure.
 -spec choose_origin(Carried :: none | origin(), Own :: origin(),

@@ -22,10 +22,11 @@
 %% last one may go beyond it. clock: the receiver's. The first request says what is stored: cursors, stamps
 %% and checkpoint; its cluster identifies the receiver's data. stored: the last part that a majority of its
 %% brokers has on disk. <<"retained">>: the digests of its retained MQTT messages (warren_replication_retained).
+%% format: 2 if it takes a stream's entries as runs (warren_replication_runs).
 -type request() :: #{session := binary(), number := pos_integer(), budget := non_neg_integer(),
                      credit := non_neg_integer(), clock := integer(), cursors => last_indexes(),
                      cluster => binary(), stamps => #{id() => stamp()}, checkpoint => none | checkpoint(),
-                     stored => non_neg_integer(), binary() => map()}.
+                     stored => non_neg_integer(), format => non_neg_integer(), binary() => map()}.
 %% extent: whether these are the changes, or all objects; rewound: all, and what is missing was not deleted.
 %% An object that this region can't decode has the value `undecodable`.
 -type definitions() :: #{serving := none | integer(), objects := map(), extent => changes | whole | rewound,
@@ -35,13 +36,13 @@
 %% acknowledged_until: also the removals and the definitions. Both are milliseconds after the request with
 %% that `clock`. complete: whether no message waits; waiting: how many do.
 %% marks: messages that have become dead letters. orphaned: queues that have gone back in time, each with the
-%% index up to which a stream is still the same. opaque: streams with entries that can't be replicated.
+%% index up to which a stream is still the same.
 %% ended: streams that were deleted during the session. taken, drained: the claims
 %% (warren_replication_claims). awaited: a request has to follow as soon as it is stored.
 -type part() :: #{number := pos_integer(), clock := integer(), cluster := binary(),
                   now := integer(), epoch := integer(), complete := boolean(), complete_until := integer(),
                   acknowledged_until := integer(), waiting := non_neg_integer(), unreadable := [binary()],
-                  opaque := [binary()], batches := [batch()], removed := #{id() => all | ranges()},
+                  batches := [batch()], removed := #{id() => all | ranges()},
                   marks := #{id() => #{atom() => ranges()}}, orphaned := last_indexes(),
                   taken => last_indexes(), drained => [binary()], definitions => definitions(),
                   checkpoint => checkpoint(), ended := [id()], awaited => boolean(),
@@ -49,8 +50,8 @@
 
 -define(SECOND, <<"v2">>).
 -define(REQUEST, [session, number, budget]).
--define(PART, [number, clock, complete_until, acknowledged_until, opaque, marks, orphaned, ended, cluster,
-               now, epoch, complete, waiting, unreadable, batches, removed]).
+-define(PART, [number, clock, complete_until, acknowledged_until, marks, orphaned, ended, cluster, now,
+               epoch, complete, waiting, unreadable, batches, removed]).
 -define(OPTIONAL, [taken, drained, definitions, checkpoint, retained]).
 
 %% Returns the most bytes that a part may have: RabbitMQ's largest message, and room for the rest.
@@ -68,7 +69,7 @@ decode_request(Binary) ->
     case decode(Binary) of
         {1, #{?SECOND := Second} = Request} ->
             maps:merge(select_fields(?REQUEST, [cursors, cluster], Request),
-                       select_fields([credit, clock], [stamps, checkpoint, stored, <<"retained">>],
+                       select_fields([credit, clock], [stamps, checkpoint, stored, format, <<"retained">>],
                                      decode(Second)));
         _ -> error({invalid, version})
     end.
@@ -77,9 +78,11 @@ decode_request(Binary) ->
 -spec encode_reset() -> binary().
 encode_reset() -> term_to_binary({1, reset}).
 
+%% A receiver of warren 0.11.0 requires `opaque`.
 -spec encode_part(map()) -> binary().
 encode_part(Part) ->
-    term_to_binary({2, map_objects(fun term_to_binary/1, maps:with(?OPTIONAL ++ [awaited | ?PART], Part))}).
+    Fields = maps:with(?OPTIONAL ++ [awaited | ?PART], Part),
+    term_to_binary({2, map_objects(fun term_to_binary/1, Fields#{opaque => []})}).
 
 %% A sender of warren 0.11.0 answers in version 1 until its new store is upgraded. That counts as a reset.
 -spec decode_part(binary()) -> reset | part().
@@ -124,7 +127,7 @@ select_fields(_, _, _) -> error({invalid, term}).
 %% It may raise in place of returning false.
 -spec is_valid(atom() | binary(), term()) -> boolean().
 is_valid(Key, Value) when Key =:= session; Key =:= cluster -> is_binary(Value);
-is_valid(Key, Value) when Key =:= unreadable; Key =:= opaque; Key =:= drained; Key =:= ended ->
+is_valid(Key, Value) when Key =:= unreadable; Key =:= drained; Key =:= ended ->
     lists:all(fun is_binary/1, Value);
 is_valid(Key, Value) when Key =:= cursors; Key =:= taken; Key =:= orphaned -> is_by_id(fun is_index/1, Value);
 is_valid(Key, Value) when Key =:= complete_until; Key =:= acknowledged_until ->
@@ -169,7 +172,7 @@ is_key([Kind, Name | Rest]) -> is_binary(Kind) andalso is_binary(Name) andalso l
 is_batch(#{id := Id, vhost := Vhost, name := Name, arguments := Arguments, indexes := [_ | _] = Indexes,
            payload := Payload} = Batch)
   when is_binary(Id), is_binary(Vhost), is_binary(Name), length(Arguments) >= 0, is_binary(Payload) ->
-    Contained = [Index || {Index, _, _} <- warren_replication_payload:split(Payload)],
+    Spans = lists:map(fun warren_replication_payload:find_span/1, warren_replication_payload:split(Payload)),
     is_stamp(maps:get(stamp, Batch, none)) andalso warren_replication_ranges:is_valid(Indexes)
-        andalso warren_replication_ranges:count(Indexes) =:= length(Contained)
-        andalso warren_replication_ranges:to_list(Indexes) =:= Contained.
+        andalso warren_replication_ranges:count(Indexes) =:= warren_replication_ranges:count(Spans)
+        andalso lists:sort(Spans) =:= Spans andalso warren_replication_ranges:union(Spans, []) =:= Indexes.

@@ -5,7 +5,7 @@
 %% takes them. The writer then replicates and commits them like its own.
 -module(warren_replication_writer).
 
--export([read_head/1, extend/3, is_rollover_postponed/1, await_commit/2]).
+-export([read_head/1, extend/3, describe_segment/1, await_commit/2]).
 
 -export_type([head/0]).
 
@@ -22,6 +22,8 @@
 -define(TRACKING, 4).
 -define(MODE, 3).
 -define(SEGMENT_SIZE, 3).
+%% Bytes of a chunk's header.
+-define(HEADER, 48).
 %% Milliseconds.
 -define(TIMEOUT, 5000).
 
@@ -106,10 +108,14 @@ postpone_rollover(Log) ->
         false -> Log
     end.
 
-%% It runs on the writer's node.
--spec is_rollover_postponed(pid()) -> boolean().
-is_rollover_postponed(Writer) ->
-    is_full(resume_rollover(element(?LOG, element(?CALLBACK_STATE, sys:get_state(Writer, ?TIMEOUT))))).
+%% size: the bytes at which a segment is full. room: the bytes that the present one takes at least.
+%% retention: the limits in effect. It runs on the writer's node.
+-spec describe_segment(pid()) -> #{size := integer(), room := integer(), retention := list()}.
+describe_segment(Writer) ->
+    Log = element(?LOG, element(?CALLBACK_STATE, sys:get_state(Writer, ?TIMEOUT))),
+    {{Bytes, Chunks}, {MostBytes, MostChunks}} = {read_segment_size(Log), read_segment_limits(Log)},
+    #{size => MostBytes, room => min(MostBytes - Bytes, (MostChunks - Chunks) * ?HEADER),
+      retention => maps:get(retention, osiris_log:format_status(Log))}.
 
 -spec resume_rollover(tuple()) -> tuple().
 resume_rollover(Log) ->

@@ -28,3 +28,10 @@ notes_are_checked_and_leave_the_message_as_earlier_releases_decode_it_test() ->
     ?assertEqual({[Message, Message, Message], []}, decode(Payload)),
     ?assertEqual([Valid, #{}, #{}], lists:map(fun warren_replication_payload:decode_notes/1,
                                               warren_replication_payload:split(Payload))).
+
+run_that_would_corrupt_a_streams_log_is_refused_test_() ->
+    Id = <<"stream-", 0:192>>,
+    [?_assertEqual({[], [9]}, decode(warren_replication_payload:encode([{9, 0, Run}])))
+     || Run <- [{<<"east">>, Id, 9, 2, <<0:32>>}, {<<"east">>, Id, 9, 1, <<5:32, "cut">>},
+                {<<0:2000>>, Id, 9, 1, <<0:32>>}, {<<"east">>, <<"stream-a">>, 9, 1, <<0:32>>},
+                {<<"east">>, Id, 70_000, 65_536, <<0:(32 * 65_536)>>}]].

@@ -11,9 +11,11 @@ head(Next, Tracking) ->
 
 copied(Next, Tracking) -> head(Next, Tracking#{{sequence, <<"warren.copy">>} => 1}).
 
-message(Offset) ->
-    #{offset => Offset, behind => false, origin => {?EAST, Offset + 1}, message => <<Offset:64>>,
-      filter => <<>>}.
+message(Offset) -> run(Offset, Offset).
+
+run(First, Last) ->
+    #{offset => Last, behind => false, origin => {<<"east">>, ?EAST, Last + 1}, count => Last - First + 1,
+      data => << <<8:32, Offset:64>> || Offset <- lists:seq(First, Last) >>, filter => <<>>}.
 
 %% Returns the log's chunks as a reader of its file finds them, and its head afterwards.
 write(Drafts, #{next := Start, tracking := Before}) ->
@@ -30,7 +32,9 @@ append(Mode, Entries, Update, Head) ->
     {Drafts, _} = warren_replication_placement:plan_append(Mode, {Entries, Update}, Head),
     write(Drafts, Head).
 
-list_offsets(Chunks) -> [{Offset, Sent} || #{entries := Entries} <- Chunks, {Offset, <<Sent:64>>} <- Entries].
+list_offsets(Chunks) ->
+    [{Offset, Sent} || #{first := First, data := Data} <- Chunks,
+                       {Offset, <<Sent:64>>} <- warren_replication_chunks:list_messages(First, Data)].
 
 classify(Chunks) -> lists:map(fun warren_replication_placement:classify_chunk/1, Chunks).
 
@@ -44,6 +48,16 @@ standby_gives_each_message_its_offset_in_the_primary_test() ->
 message_that_comes_twice_is_dropped_test() ->
     {Chunks, _} = append(follow, [message(0), message(1)], ?NOTHING, copied(1, #{{sequence, ?EAST} => 1})),
     ?assertEqual([{1, 1}], list_offsets(Chunks)).
+
+run_of_which_the_stream_has_a_part_adds_only_the_rest_test() ->
+    {Chunks, Head} = append(follow, [run(0, 3)], ?NOTHING, copied(2, #{{sequence, ?EAST} => 2})),
+    ?assertEqual({[{2, 2}, {3, 3}], -1},
+                 {list_offsets(Chunks), warren_replication_placement:read_mismatch(Head)}).
+
+late_runs_share_a_chunk_only_if_it_can_name_their_origin_test() ->
+    {Chunks, _} = append(late, [run(0, 1), run(2, 4), run(6, 7)], ?NOTHING, copied(50, #{})),
+    ?assertMatch([#{first := 50, origin := {<<"east">>, ?EAST, 5}},
+                  #{first := 55, origin := {<<"east">>, ?EAST, 8}}], Chunks).
 
 messages_with_other_filters_share_no_chunk_test() ->
     Filter = <<1:128>>,

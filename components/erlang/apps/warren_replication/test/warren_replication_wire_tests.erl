@@ -21,7 +21,7 @@ draw_part() ->
     Key = fun() -> [<<"vhosts">>, draw_id()] end,
     #{number => 1, clock => 5000, cluster => draw_id(), now => 1, epoch => 1, complete => pick([true, false]),
       complete_until => 9, acknowledged_until => -40, waiting => draw_index(),
-      opaque => draw_list(fun draw_id/0), unreadable => draw_list(fun draw_id/0),
+      unreadable => draw_list(fun draw_id/0),
       drained => draw_list(fun draw_id/0), ended => [draw_id()],
       batches =>
           draw_list(fun() -> (warren_replication_fake:batch(draw_id(),
@@ -35,7 +35,8 @@ draw_part() ->
 
 draw_request() ->
     #{session => draw_id(), number => 1, budget => draw_index(), credit => draw_index(), clock => 1,
-      cursors => draw_by_id(fun draw_index/0), stamps => draw_by_id(fun() -> {3, 4} end), checkpoint => none}.
+      cursors => draw_by_id(fun draw_index/0), stamps => draw_by_id(fun() -> {3, 4} end), checkpoint => none,
+      format => 2}.
 
 %% Changes one place of an encoded term, or its bytes.
 damage(Binary) ->
@@ -110,3 +111,17 @@ definition_with_an_unknown_atom_spoils_no_other_test() ->
     Part = (draw_part())#{definitions := #{serving => 1, objects => #{Odd => known_atom, Good => declared}}},
     ?assertMatch(#{definitions := #{objects := #{Odd := undecodable, Good := declared}}},
                  decode_part(binary:replace(encode_part(Part), <<"known_atom">>, <<"never_seen">>))).
+
+batch_has_all_indexes_of_its_runs_and_no_others_test() ->
+    Run = {<<"east">>, <<"stream-", 0:192>>, 7, 2, <<0:32, 0:32>>},
+    Decode = fun(Indexes, Ends) ->
+                     Payload = warren_replication_payload:encode([{End, 0, Run} || End <- Ends]),
+                     Batch = (warren_replication_fake:batch(<<"a">>, [1]))#{indexes := Indexes,
+                                                                            payload := Payload},
+                     try is_map(decode_part(encode_part((draw_part())#{batches := [Batch]})))
+                     catch error:{invalid, batches} -> false
+                     end
+             end,
+    ?assertEqual([true, false, false, false],
+                 [Decode([{4, 7}], [5, 7]), Decode([{5, 5}, {7, 7}], [5, 7]), Decode([{4, 7}], [7, 5]),
+                  Decode([{4, 6}], [5, 6])]).
