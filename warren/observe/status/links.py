@@ -86,7 +86,7 @@ class LinkStatus:
         rivals: connections that consume from the same queue.
         lag_seconds: its lag as the agents measure it; None if they do not answer.
         lag_at_least: nothing has arrived since the measurement started, so the lag may be larger.
-        lasting: problems that waiting does not solve, such as a stream that can't be replicated.
+        lasting: problems that waiting does not solve, such as messages that a standby can't decode.
     """
 
     name: str
@@ -190,7 +190,7 @@ def describe_stray_link(report: Report) -> str:
 
 def _assess_replication(spec: LinkOutputs, states: agent_reports.States) -> LinkStatus:
     replica = read_replica(states.get(spec.to), spec.from_)
-    lasting = [*replica.list_lasting_gaps(spec.from_), *replica.list_failures(spec.from_)]
+    lasting = [*replica.list_lasting_gaps(), *replica.list_failures(spec.from_)]
     passing = [gap for gap in replica.list_gaps(spec.from_) if gap not in lasting]
     state = "incomplete" if passing or lasting else "running"
     if replica.failure:

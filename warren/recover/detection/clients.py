@@ -11,7 +11,6 @@ from typing import cast
 from warren.components.shared.json_types import JsonMapping
 from warren.project.printable import escape_controls
 from warren.recover.detection.agent_reports import States
-from warren.recover.detection.streams import LIMITS_PAGE, describe_trimmed
 from warren.recover.detection.unprotected import SHOWN
 
 READERS_PAGE = "docs/replication.md#streams-whose-offsets-differ"
@@ -32,11 +31,6 @@ def list_client_losses(
     else:
         for name, report in reports.items():
             losses += _describe_mismatches(name, _read_streams(report))
-    if not is_active_active:
-        losses += [
-            f"the start of streams, since {text}; see {LIMITS_PAGE}"
-            for text in describe_trimmed(source, target, states)
-        ]
     return losses
 
 

@@ -9,7 +9,6 @@ from typing import Any, cast
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.link_monitoring import REPLICATION
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.project.suggestions import name_setting
 from warren.recover.detection.agent_reports import format_clock_time
 
 BEHIND_SECONDS = 10.0
@@ -31,8 +30,7 @@ class Replica:
         waiting: messages that the other region has yet to send; None if unknown.
         unreadable: queues that have no leader there, or can't be read.
         errors: the last errors of the plugin's workers `receiver`, `restore` and `definitions`;
-            under `streams`, those with entries that can't be replicated; under `messages`, a sentence
-            about messages that this region can't decode.
+            under `messages`, a sentence about messages that this region can't decode.
         paused: whether an alarm of this region keeps it from fetching messages.
         orphaned: messages that only this replica has, which its region hands over by itself.
         restored: all messages that this region has ever restored from it.
@@ -74,17 +72,12 @@ class Replica:
             yield f"the replica of {source} is {self.behind_seconds:.0f} s behind{waiting}"
         if self.paused:
             yield f"a memory or disk alarm keeps the replica of {source} from growing"
-        yield from self.list_lasting_gaps(source)
+        yield from self.list_lasting_gaps()
         for queue in self.unreadable:
             yield f"queue {queue} of {source} has no leader, or can't be read"
 
-    def list_lasting_gaps(self, source: str) -> Iterator[str]:
+    def list_lasting_gaps(self) -> Iterator[str]:
         """Yields those of its gaps that waiting does not close."""
-        if "streams" in self.errors:
-            yield (
-                f"streams of {source} have entries that can't be replicated: {self.errors['streams']}. "
-                f"List them in {name_setting('dr.exclude')}, or see docs/replication.md#streams"
-            )
         if "messages" in self.errors:
             yield self.errors["messages"]
 

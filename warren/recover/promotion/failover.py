@@ -14,7 +14,6 @@ from warren.project.suggestions import name_setting, suggest_command
 from warren.recover.detection import roles
 from warren.recover.detection.clients import list_client_losses
 from warren.recover.detection.replicas import read_replica
-from warren.recover.detection.streams import list_stream_gaps
 from warren.recover.detection.synchronous import assess_synchronous_standby
 from warren.recover.detection.unprotected import read_received_inventory
 from warren.recover.detection.voters import parse_voter
@@ -140,9 +139,6 @@ class Failover:
                 self._to, self._lost, {self._to: state}, declared_choice
             ),
             client_losses=list_client_losses(
-                self._lost, self._to, {self._to: state}, is_active_active=taken is not None
-            ),
-            stream_gaps=list_stream_gaps(
                 self._lost, self._to, {self._to: state}, is_active_active=taken is not None
             ),
         )

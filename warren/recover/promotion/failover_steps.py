@@ -139,9 +139,8 @@ class FailoverProcedure(Promotion[FailoverResult]):
         self._progress(self._wait_until_serving())
 
     def _await_result_and_end_entry(self) -> FailoverResult:
-        gaps = [*self._restore_gaps, *self.preflight.stream_gaps]
         summary = summarize_restore(
-            self._describe_loss(), self._restored, gaps, self._describe_role()
+            self._describe_loss(), self._restored, self._restore_gaps, self._describe_role()
         )
         return FailoverResult(**vars(self._close_journals(summary)))
 

@@ -65,7 +65,6 @@ class FailoverPreflight:
         replica: The replica that is restored.
         synchronous: What it means for synchronous queues; None without them.
         client_losses: What the brokers keep for clients, and the promotion does not carry.
-        stream_gaps: Why the promoted region's streams lack messages, as clauses of the summary.
     """
 
     role: Role
@@ -80,7 +79,6 @@ class FailoverPreflight:
     counted_at: int | None = None
     synchronous: SynchronousStandby | None = None
     client_losses: Sequence[str] = ()
-    stream_gaps: Sequence[str] = ()
 
     @property
     def is_outdated(self) -> bool:
@@ -88,7 +86,7 @@ class FailoverPreflight:
         return not self.done and self.replica.outdated
 
     def to_json(self) -> dict[str, Any]:
-        left_out = ("role", "done", "taken", "stream_gaps")
+        left_out = ("role", "done", "taken")
         return {
             **{key: value for key, value in asdict(self).items() if key not in left_out},
             "behind_seconds": self.replica.behind_seconds,
@@ -111,7 +109,6 @@ class SwitchoverPreflight:
         unprotected: The primary's queues with unprotected messages; None if unknown.
         replica: The new primary's replica of the old one; None if a region's traffic is back already.
         client_losses: What the brokers keep for clients, and the promotion does not carry.
-        stream_gaps: Why the promoted region's streams lack messages, as clauses of the summary.
     """
 
     source: str
@@ -124,7 +121,6 @@ class SwitchoverPreflight:
     unprotected: Sequence[UnprotectedQueue] | None = None
     replica: Replica | None = None
     client_losses: Sequence[str] = ()
-    stream_gaps: Sequence[str] = ()
 
     def to_json(self) -> dict[str, Any]:
         return {

@@ -17,7 +17,6 @@ from warren.recover.detection.clients import list_client_losses
 from warren.recover.detection.replicas import read_replica
 from warren.recover.detection.revisions import list_outdated_reasons
 from warren.recover.detection.roles import Role
-from warren.recover.detection.streams import list_stream_gaps, list_trimming_obstacles
 from warren.recover.detection.unprotected import find_inventory, read_own_inventory
 from warren.recover.journal.entry import PLANNED_KINDS, Entry, PromotionKind
 from warren.recover.journal.journal import (
@@ -103,7 +102,6 @@ class Switchover:
                 [],
                 unprotected=left and left.nonempty_queues,
                 replica=read_replica(state, source),
-                stream_gaps=list_stream_gaps(source, self._to, states),
             )
         if primary not in {*self._regions, *self._silent, *self._without}:
             # In dr.lost, but primary according to the regions, which are right.
@@ -126,7 +124,6 @@ class Switchover:
         own = read_own_inventory(states[self._to], primary)
         reasons = [
             *ready.reasons,
-            *list_trimming_obstacles(primary, self._to, states),
             *list_outdated_reasons(self._to, primary, states, self._outputs),
             *describe_running(entries),
             *(error.message for error in self._silent.values()),
@@ -143,7 +140,6 @@ class Switchover:
             unprotected=None if inventory is None else inventory.nonempty_queues,
             replica=ready.replica,
             client_losses=list_client_losses(primary, self._to, states),
-            stream_gaps=list_stream_gaps(primary, self._to, states),
         )
 
     def _check_active_active(

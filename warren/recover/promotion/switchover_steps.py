@@ -187,7 +187,7 @@ class SwitchoverProcedure(Promotion[SwitchoverResult]):
         summary = summarize_restore(
             describe_planned_loss(self.source, stranded),
             self._restored,
-            [*self._restore_gaps, *self.preflight.stream_gaps],
+            self._restore_gaps,
             "; ".join(clauses),
         )
         return SwitchoverResult(**vars(self._close_journals(summary)), stranded=stranded)

@@ -117,7 +117,7 @@ def _list_stranded(procedure: SwitchoverProcedure) -> list[str]:
             *others,
         ]
     if not preflight.unprotected:
-        scope = " of queues" if others or preflight.stream_gaps else ""
+        scope = " of queues" if others else ""
         return [f"Lost{scope}: nothing. {pause}", *others]
     return [
         f"Not delivered, since unprotected. They stay in {preflight.source} until it is primary again:",

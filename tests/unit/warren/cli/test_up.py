@@ -32,11 +32,11 @@ def test_unhealthy_stack_fails_up_in_text_and_json(run_up, form):
 
 def test_lasting_problem_is_reported_without_failing_up(run_up):
     """No waiting solves it, so it is no failure of an `up`."""
-    gap = "streams of east have entries that can't be replicated"
+    gap = "messages of shop/readings can't be decoded"
     found = run_up(estate(lasting=[gap]))
     assert found.exit_code == 0
     assert "dev: DEGRADED" in found.stdout
-    assert "not waiting for: east.west:shop: streams of east have entries" in found.stderr
+    assert "not waiting for: east.west:shop: messages of shop/readings" in found.stderr
     assert run_up(estate("exchange orders: it is error", lasting=[gap])).exit_code == 1
 
 

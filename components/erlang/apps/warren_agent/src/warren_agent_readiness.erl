@@ -46,8 +46,6 @@ check_replica(Source, #{errors := Errors, unreadable := Unreadable} = Replica) -
     [{passing, ["the replica of ", Source, Text, Coming]} || Text <- Lag]
         ++ [{passing, ["a memory or disk alarm keeps the replica of ", Source, " from growing"]}
             || #{paused := true} <- [Replica]]
-        ++ [{lasting, ["streams of ", Source, " have entries that can't be replicated: ", Names]}
-            || #{streams := Names} <- [Errors]]
         ++ [{lasting, Text} || #{messages := Text} <- [Errors]]
         ++ [{passing, ["queue ", Queue, " of ", Source, " has no leader, or can't be read"]}
             || Queue <- Unreadable]

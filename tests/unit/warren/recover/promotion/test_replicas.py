@@ -52,18 +52,6 @@ def test_a_failover_raises_the_epoch_and_waits_for_the_restore(places):
     assert places["west"].puts == ["warren_promotion_request", "warren_role"]
 
 
-@pytest.mark.parametrize("promote", [fail_over, lambda: switch_over(force=True)])
-def test_the_last_line_names_streams_whose_entries_are_not_replicated(places, promote):
-    places["west"].replica["errors"] = {"streams": "shop/bytes"}
-    switchover = Switchover(KNOWN, "west", Path())
-    assert "Lost: nothing" not in format_switchover_plan(
-        switchover.plan(switchover.run_preflight())
-    )
-    assert promote().summary.startswith(
-        "Messages may be missing, since streams of east have entries that can't be replicated (shop/bytes)"
-    )
-
-
 def test_with_order_the_agents_are_asked_to_restore_first(places):
     fail_over(order=True)
     assert steps_of(places["west"]) == ["epoch", "restored", "open", "serves"]
@@ -137,11 +125,11 @@ def test_standby_is_ready_only_with_a_complete_replica(changed, state, said):
     assert said is None or (said in ready.reasons[0] and said in link.problems[0])
 
 
-def test_up_does_not_wait_for_stream_entries_that_are_never_replicated(places):
-    places["west"].replica["errors"] = {"streams": "shop/readings"}
+def test_up_does_not_wait_for_messages_that_the_standby_cannot_decode(places):
+    places["west"].replica["errors"] = {"messages": "messages of shop/readings: undecodable"}
     status = assess_link(KNOWN.links[0], {}, {}, states={"west": places["west"].state})
     (problem,) = status.problems
-    assert "can't be replicated: shop/readings" in problem
+    assert "shop/readings: undecodable" in problem
     assert status.lasting == [problem]
 
 
