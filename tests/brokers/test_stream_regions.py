@@ -11,6 +11,7 @@ from tests.brokers.waiting import wait_for_value, wait_until
 
 RELEASE = "e981d171"
 ANNOTATING = "14edfc7e"
+_LIST_UNREADABLE = 'warren_replication_status:read_field({replica, <<"east">>}, unreadable)'
 """The last release that writes an origin into each copied message."""
 
 _MOVE_WRITER = """
@@ -225,6 +226,8 @@ def test_region_takes_entries_as_they_are_only_when_its_last_broker_is_upgraded(
         log.publish(east, [b"before"])
         west.wait_for_streams(east)
         assert b"x-warren-origin" in log.read_entries(west)[0][1]
+        log.publish(east, make_bodies("waits", 20), "zstd")
+        wait_until(lambda: new.evaluate(_LIST_UNREADABLE))
         old.kill()
         old.release = None
         regions.restart(west)

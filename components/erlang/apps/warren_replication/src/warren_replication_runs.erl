@@ -50,25 +50,23 @@ slice({From, Until}, #{offset := Last, count := Count, data := Data, origin := O
                             end}]
     end.
 
-%% Returns a run's messages as warren 0.11.0 takes them, each with its index. That release has no form for
-%% an entry that is no AMQP 1.0 message, or is in a compression other than gzip.
+%% Returns a run's messages as warren 0.11.0 takes them, each with its index. That release has no form for an
+%% entry that is no AMQP 1.0 message, or is in a compression other than gzip. This raises at such an entry, so
+%% the stream counts as unreadable until the reader takes runs, and no entry is skipped.
 -spec annotate_messages(run(), Name :: binary()) -> [{index(), warren_replication_payload:annotated()}].
 annotate_messages(#{offset := Last, count := Count, data := Data, origin := {Cluster, Producer, At}}, Name) ->
-    [{Offset + 1, Annotated}
-     || {Offset, Message} <- warren_replication_chunks:list_messages(Last - Count + 1, Data),
-        Annotated <- annotate_message(Message, {Cluster, Producer, At - (Last - Offset)}, Name)].
+    Messages = warren_replication_chunks:list_messages(Last - Count + 1, Data),
+    length(Messages) =:= Count orelse error(no_amqp_message),
+    [{Offset + 1, annotate_message(Message, {Cluster, Producer, At - (Last - Offset)}, Name)}
+     || {Offset, Message} <- Messages].
 
--spec annotate_message(binary(), origin(), binary()) -> [warren_replication_payload:annotated()].
+-spec annotate_message(binary(), origin(), binary()) -> warren_replication_payload:annotated().
 annotate_message(Data, {Cluster, Producer, Index}, Name) ->
-    try
-        Message = mc_amqp:init_from_stream(Data, #{}),
-        Text = io_lib:format("~s ~s ~b ~b", [Cluster, Producer, Index - 1, compute_seal(Message, Name)]),
-        Filter = [Value || {utf8, Value} <- [mc:x_header(<<"x-stream-filter-value">>, Message)]],
-        Annotated = mc:set_annotation(?ORIGIN, iolist_to_binary(Text), Message),
-        [{Producer, Index, Filter, iolist_to_binary(mc:protocol_state(Annotated))}]
-    catch
-        _:Reason:Stack -> warren_replication_faults:fall_back([], Reason, Stack)
-    end.
+    Message = mc_amqp:init_from_stream(Data, #{}),
+    Text = io_lib:format("~s ~s ~b ~b", [Cluster, Producer, Index - 1, compute_seal(Message, Name)]),
+    Filter = [Value || {utf8, Value} <- [mc:x_header(<<"x-stream-filter-value">>, Message)]],
+    Annotated = mc:set_annotation(?ORIGIN, iolist_to_binary(Text), Message),
+    {Producer, Index, Filter, iolist_to_binary(mc:protocol_state(Annotated))}.
 
 %% Any application may write the annotation's name into an entry of any encoding.
 -spec read_annotation(Entry :: binary(), Name :: binary()) -> none | origin().
