@@ -198,6 +198,22 @@ def test_clients_stay_connected_when_the_store_crashes(pair, vhost):
 
 
 @pytest.mark.soak
+def test_a_standby_whose_store_hangs_still_gets_the_queues(pair, vhost):
+    old, new = pair.primary, pair.standby
+    new.evaluate("sys:suspend(warren_broker_retained_server)")
+    with connect_device(old.broker, vhost) as device:
+        device.retain("tariff", b"late")
+    new.evaluate("timer:sleep(500)")  # or the message may travel ahead of the retained value
+    old.declare("beside.retained")
+    old.publish("beside.retained", [b"order"])
+    count = "[Count || _ := #{count := Count} <- warren_replication_store:inspect(list_queues, [Source])]"
+    wait_for_value(lambda: sum(new.evaluate(count, Source=old.name)), 1)
+    new.evaluate("sys:resume(warren_broker_retained_server)")
+    pair.switch_over()
+    assert read_retained(new.broker, "tariff", vhost) == b"late"
+
+
+@pytest.mark.soak
 def test_cleared_topics_do_not_pile_up(pair, vhost):
     region = pair.primary
     retain(region.broker, "tariff", b"kept", vhost)

@@ -6,10 +6,11 @@
 -export_type([intake/0]).
 
 %% commands: the number of those that the store has of this session. orphans: as they were at `swept`.
-%% format: that in which the session gets streams' entries.
+%% format: that in which the session gets streams' entries. unretained: when it first failed to store retained
+%% messages.
 -record(intake, {source :: binary(), session :: binary(), config :: warren_replication_config:config(),
                  commands = 0 :: non_neg_integer(), orphans :: warren_replication_orphans:orphans(),
-                 swept = 0 :: integer(), format :: 1 | 2}).
+                 swept = 0 :: integer(), format :: 1 | 2, unretained = none :: none | integer()}).
 -opaque intake() :: #intake{}.
 
 %% Milliseconds between two writes while the other region's queues do not change.
@@ -18,6 +19,8 @@
 -define(PIECE, 262_144).
 %% Milliseconds for which the other brokers are asked for their release.
 -define(PATIENCE, 250).
+%% Milliseconds after which a new session asks again for retained messages that could not be stored.
+-define(RETAIN_AGAIN, 30_000).
 
 %% Starts a session, and returns what its first request says of the store.
 -spec open(binary(), binary(), warren_replication_config:config()) -> {map(), intake()}.
@@ -31,9 +34,12 @@ open(Source, Session, Config) ->
      #intake{source = Source, session = Session, config = Config, format = Format,
              orphans = warren_replication_orphans:list(Source)}}.
 
-%% Says whether the region's last broker has been upgraded since the session began.
+%% Says whether a new session would get more: the region's last broker has been upgraded, or retained messages
+%% are missing.
 -spec is_outdated(intake()) -> boolean().
-is_outdated(#intake{format = Format}) -> Format =:= 1 andalso choose_format() =:= 2.
+is_outdated(#intake{format = Format, unretained = Since}) ->
+    Since =/= none andalso os:system_time(millisecond) - Since > ?RETAIN_AGAIN
+        orelse Format =:= 1 andalso choose_format() =:= 2.
 
 %% A broker of warren 0.11.0 can't append a run, and would send a copied one back as this region's own. The
 %% store remembers that none is left, since a broker that is down does not answer.
@@ -53,10 +59,12 @@ are_brokers_upgraded() ->
         lists:usort(erpc:multicall(Brokers, erlang, function_exported, Function, ?PATIENCE)) =:= [{ok, true}].
 
 -spec store([map(), ...], intake()) -> intake().
-store(Received, #intake{source = Source, swept = Swept} = Intake) ->
+store(Received, #intake{source = Source, swept = Swept} = Before) ->
     Now = os:system_time(millisecond),
-    warren_replication_retained:store(Received, Source, Intake#intake.config),
-    Parts = [convert_times(maps:remove(retained, Part), Now) || Part <- Received],
+    Intake = store_retained(Received, Now, Before),
+    %% The queues go on without the retained messages, but a switchover has to wait for those.
+    Omitted = [retained | [acknowledged_until || Intake#intake.unretained =/= none]],
+    Parts = [convert_times(maps:without(Omitted, Part), Now) || Part <- Received],
     %% Before the messages, which a region with a lower epoch must not restore.
     warren_replication_status:update({replica, Source}, maps:with([epoch], lists:last(Parts))),
     Next = case {abs(Now - Swept) > ?IDLE_WRITES, lists:any(fun warren_replication_wire:has_news/1, Parts)} of
@@ -68,6 +76,14 @@ store(Received, #intake{source = Source, swept = Swept} = Intake) ->
            end,
     lists:foreach(fun(Part) -> report_part(Source, Part) end, Parts),
     Next.
+
+-spec store_retained([map()], Now :: integer(), intake()) -> intake().
+store_retained(Parts, Now, #intake{source = Source, config = Config, unretained = none} = Intake) ->
+    case warren_replication_retained:store(Parts, Source, Config) of
+        ok -> Intake;
+        _ -> Intake#intake{unretained = Now}
+    end;
+store_retained(_, _, Intake) -> Intake.
 
 %% A request took some time on its way, so these times are never later than the true ones.
 -spec convert_times(map(), integer()) -> map().

@@ -55,13 +55,13 @@ describe() ->
         Digests -> #{?FIELD => Digests}
     end.
 
-%% Raises if the rows can't be stored, so that the next session gets them again.
--spec store([map()], binary(), config()) -> ok.
+%% The next session gets the rows again that were not stored.
+-spec store([map()], binary(), config()) -> ok | absent | failed.
 store(Parts, Source, Config) ->
     case [Row || #{retained := Encoded} <- Parts, One <- Encoded, {ok, Row} <- [decode_row(One)],
                  is_included(Row, Config)] of
         [] -> ok;
-        Rows -> ok = call({store, Rows, Source}, ?STORE_TIMEOUT)
+        Rows -> call({store, Rows, Source}, ?STORE_TIMEOUT)
     end.
 
 %% A retainer computes with the expiry. Pure.
