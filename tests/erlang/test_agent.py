@@ -105,8 +105,6 @@ def test_image_check_lists_every_called_rabbitmq_function() -> None:
         if name.startswith("src/")
         for item in rabbitmq_calls(text)
     }
-    # An image needs no MQTT plugin: agents call it only while it runs, and count nothing if that fails.
-    found.remove(("rabbit_mqtt_util", "vhost_name_to_table_name", 1))
     assert {(module, function, int(arity)) for module, function, arity in named} == found
     assert len(found) > 30
 

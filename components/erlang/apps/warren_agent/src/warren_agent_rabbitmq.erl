@@ -65,5 +65,4 @@ required_functions() ->
      {rabbit_policy, get, 2},
      {rabbit_policy, name, 1},
      {rabbit_runtime_parameters, set_global, 3}, {rabbit_runtime_parameters, value, 3},
-     {rabbit_runtime_parameters, value_global, 1},
-     {rabbit_vhost, list_names, 0}].
+     {rabbit_runtime_parameters, value_global, 1}].

@@ -63,7 +63,7 @@ store(Received, #intake{source = Source, swept = Swept} = Before) ->
     Now = os:system_time(millisecond),
     Intake = store_retained(Received, Now, Before),
     %% The queues go on without the retained messages, but a switchover has to wait for those.
-    Omitted = [retained | [acknowledged_until || Intake#intake.unretained =/= none]],
+    Omitted = case Intake#intake.unretained of none -> [retained]; _ -> [retained, acknowledged_until] end,
     Parts = [convert_times(maps:without(Omitted, Part), Now) || Part <- Received],
     %% Before the messages, which a region with a lower epoch must not restore.
     warren_replication_status:update({replica, Source}, maps:with([epoch], lists:last(Parts))),

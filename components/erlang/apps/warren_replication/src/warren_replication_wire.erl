@@ -21,7 +21,7 @@
 %% budget: bytes of messages that a part may have. credit: bytes that all parts of the session may have; the
 %% last one may go beyond it. clock: the receiver's. The first request says what is stored: cursors, stamps
 %% and checkpoint; its cluster identifies the receiver's data. stored: the last part that a majority of its
-%% brokers has on disk. <<"retained">>: the digests of its retained MQTT messages (warren_replication_retained).
+%% brokers has on disk. <<"retained">>: the digests of its retained messages (warren_replication_retained).
 %% format: 2 if it takes a stream's entries as runs (warren_replication_runs).
 -type request() :: #{session := binary(), number := pos_integer(), budget := non_neg_integer(),
                      credit := non_neg_integer(), clock := integer(), cursors => last_indexes(),
