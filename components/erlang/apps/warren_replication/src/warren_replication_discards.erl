@@ -102,12 +102,19 @@ note_replica(Source) ->
         _ -> warren_replication_status:update({restore, Source}, #{deposed => none})
     end.
 
-%% The ids of deleted streams stay, and now tell the source that it may delete these streams.
+%% The ids of deleted streams stay, and now tell the source that it may delete these streams. No export may
+%% lack them meanwhile, or the source would append a new stream's copies to the deleted one.
 -spec forget_source(binary(), non_neg_integer()) -> ok.
 forget_source(Source, Epoch) ->
     Streams = [Path || [<<"discards">> | [Of, _, _, _, _] = Path] := _ <- export(), Of =:= Source],
-    warren_replication_metadata:delete_own([discards, Source]),
-    lists:foreach(fun(Path) -> write(Path, Epoch, handed_over) end, Streams ++ [[Source]]).
+    lists:foreach(fun(Path) -> write(Path, Epoch, handed_over) end, Streams),
+    Others = [Path || [Of, _ | _] = Path := _ <- warren_replication_metadata:list_own(discards),
+                      Of =:= Source],
+    _ = [case lists:any(fun(Stream) -> lists:prefix(Path, Stream) end, Streams) of
+             true -> warren_replication_metadata:write_own([discards | Path], undefined);
+             false -> warren_replication_metadata:delete_own([discards | Path])
+         end || Path <- Others -- Streams],
+    write([Source], Epoch, handed_over).
 
 %% Returns the discards as definitions, which no follower applies.
 -spec export() -> warren_replication_definitions:objects().
