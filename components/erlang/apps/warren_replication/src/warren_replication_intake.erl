@@ -62,8 +62,11 @@ are_brokers_upgraded() ->
 store(Received, #intake{source = Source, swept = Swept} = Before) ->
     Now = os:system_time(millisecond),
     Intake = store_retained(Received, Now, Before),
-    %% The queues go on without the retained messages, but a switchover has to wait for those.
-    Omitted = case Intake#intake.unretained of none -> [retained]; _ -> [retained, acknowledged_until] end,
+    %% The queues go on without the retained messages, but the replica counts as behind.
+    Omitted = case Intake#intake.unretained of
+                  none -> [retained];
+                  _ -> [retained, complete_until, acknowledged_until]
+              end,
     Parts = [convert_times(maps:without(Omitted, Part), Now) || Part <- Received],
     %% Before the messages, which a region with a lower epoch must not restore.
     warren_replication_status:update({replica, Source}, maps:with([epoch], lists:last(Parts))),
