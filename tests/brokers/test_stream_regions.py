@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from tests.brokers.broker import Broker
 from tests.brokers.cluster import make_bodies
 from tests.brokers.regions import Region, run_regions
 from tests.brokers.streams import publish_with_stored_offsets, read_bounds
@@ -11,9 +12,9 @@ from tests.brokers.waiting import wait_for_value, wait_until
 
 RELEASE = "e981d171"
 ANNOTATING = "14edfc7e"
-_LIST_UNREADABLE = 'warren_replication_status:read_field({replica, <<"east">>}, unreadable)'
 """The last release that writes an origin into each copied message."""
 
+_LIST_UNREADABLE = 'warren_replication_status:read_field({replica, <<"east">>}, unreadable)'
 _MOVE_WRITER = """
 {ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)),
 {ok, _} = rabbit_stream_coordinator:restart_stream(Queue, #{preferred_leader_node => binary_to_atom(Node)}),
@@ -48,20 +49,43 @@ def test_full_segments_move_no_offset_and_keep_what_clients_have_stored(tmp_path
         assert log.read(west) == log.read(east)
 
 
-def test_each_member_of_a_standbys_stream_keeps_what_the_primary_has(tmp_path, log):
-    with run_regions(tmp_path, east=1, west=2) as regions:
+def test_each_member_of_a_standbys_stream_keeps_what_the_primary_has_through_restarts(
+    tmp_path, log
+):
+    """A member that returns catches up across the ends of segments, without a new copy."""
+    with run_regions(tmp_path, east=1, west=3) as regions:
         east, west = regions.all
+        west.wait_for_voters()
         limits = {"max_length_bytes": 20_000, "stream_max_segment_size_bytes": 3000}
         east.declare(log.name, queue_type="stream", **limits)
-        for turn in range(8):
-            for body in make_bodies(f"m{turn}", 50, 100):
-                log.publish(east, [body], value=body[:10].decode())
-            west.wait_for_streams(east)
+
+        def publish(turns: range) -> None:
+            for turn in turns:
+                for body in make_bodies(f"m{turn}", 50, 100):
+                    log.publish(east, [body], value=body[:10].decode())
+                west.wait_for_streams(east)
+
+        def list_segments(broker: Broker) -> list[int]:
+            broker.evaluate("sys:get_state(osiris_retention, infinity), ok")
+            return sorted(
+                int(one.stem) for one in broker.directory.glob("data/*/stream/*/*.segment")
+            )
+
+        publish(range(7))
+        writer = west.evaluate(_FIND_WRITER, Name=log.name)
+        away, other = (broker for broker in reversed(west.brokers) if broker.node != writer)
+        away.kill()
+        publish(range(7, 8))
+        regions.restart(west)
+        wait_for_value(lambda: list_segments(away)[-1], list_segments(other)[-1])
         first, _ = read_bounds(log, east)
         for broker in west.brokers:
-            broker.evaluate("sys:get_state(osiris_retention, infinity), ok")
-            segments = broker.directory.glob("data/*/stream/*/*.segment")
-            assert 0 < min(int(segment.stem) for segment in segments) <= first
+            assert 0 < list_segments(broker)[0] <= first
+        kept = log.read(east)
+        west.evaluate(_MOVE_WRITER, Name=log.name, Node=away.node)
+        wait_until(lambda: west.count(log.name))
+        regions.switch_over()
+        assert log.read(west)[-len(kept) :] == kept
 
 
 def test_second_standby_keeps_the_offsets_through_a_failover(tmp_path, log):

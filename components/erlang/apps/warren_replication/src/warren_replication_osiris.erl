@@ -3,7 +3,7 @@
 
 -export([find_writer/2, read_bounds/1, is_committed/1, read/3, read_chunks/3, find_chunk/2, list_segments/1,
          count_bytes/2, find_last_chunk/1, build_filter/1, write/3]).
--export([find_record/1, read_retention/1, set_retention/2, list_replicas/1]).
+-export([find_record/1, read_retention/1, store_retention/2, set_retention/2, list_replicas/1]).
 %% Called at the writer.
 -export([find_chunk_end/2]).
 
@@ -28,6 +28,14 @@ find_record(Writer) ->
 %% Returns the limits that a stream's arguments and policies give its members.
 -spec read_retention(Record :: tuple()) -> [{max_bytes | max_age, non_neg_integer()}].
 read_retention(Record) -> maps:get(retention, rabbit_stream_queue:update_stream_conf(Record, #{})).
+
+%% Has the streams' coordinator start each member with these limits, until a policy changes.
+-spec store_retention(Record :: tuple(), [{max_bytes | max_age, non_neg_integer()}]) -> ok.
+store_retention(Record, Limits) ->
+    case rabbit_stream_coordinator:update_config(Record, #{retention => Limits}) of
+        {ok, _, _} -> ok;
+        {error, _} -> exit(no_leader)
+    end.
 
 %% The member applies them at once, and keeps them until it restarts or a policy changes them.
 -spec set_retention(Member :: pid(), [{max_bytes | max_age, non_neg_integer()}]) -> ok | {error, term()}.

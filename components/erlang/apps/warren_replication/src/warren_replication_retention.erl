@@ -4,8 +4,9 @@
 %% east keeps the offsets from 1000 on, and west's segments begin at 700 and at 1400. The same limit may
 %% remove west's segment 700. So before a segment ends in west, its members get a limit with room for 700.
 %%
-%% The raised limit is only in the members' memory, and RabbitMQ goes on showing the configured one. A new
-%% primary gets that back once it has grown by a segment, when the old primary would have removed one too.
+%% The streams' coordinator stores the raised limit, for members that restart. RabbitMQ goes on showing the
+%% configured one, and applies it when the stream's policy changes. A new primary gets the configured limit
+%% back once it has grown by a segment, when the old primary would have removed one too.
 -module(warren_replication_retention).
 
 -export([run/1, describe/1, make_room/4, keep_all/2]).
@@ -109,9 +110,11 @@ raise_limit(Writer, Bytes) ->
             end,
     set_retention(Writer, lists:map(Raise, read_settings(Writer))).
 
-%% Each member removes its own segments. One that does not answer holds up no other.
+%% Each member removes its own segments, and the coordinator may tell them only after the next write. One that
+%% does not answer holds up no other.
 -spec set_retention(pid(), settings()) -> ok.
 set_retention(Writer, Settings) ->
+    warren_replication_osiris:store_retention(warren_replication_osiris:find_record(Writer), Settings),
     Update = fun(Member) -> warren_replication_osiris:set_retention(Member, Settings) end,
     UpdateReplicas =
         fun() ->
