@@ -85,11 +85,12 @@ read_claims(#session{due = Due, claims = Known} = Session) ->
             Session#session{claims = Version, due = lists:sublist(Due, 1) ++ [{now_ms(), Claims}]}
     end.
 
-%% Whoever is told of a restore has to have the restored messages.
+%% Whoever is told of a restore has to have the restored messages. Whoever is told that a region is drained
+%% hands over the rest, and so has to have the definitions too, with the discards among them.
 -spec add_claims({map(), session()}) -> {map(), session()}.
-add_claims({#{complete_until := Until, unreadable := []} = Part,
-            #session{due = [{Read, Claims} | Later]} = Session})
-  when Until >= Read ->
+add_claims({#{complete_until := Messages, acknowledged_until := Definitions, unreadable := []} = Part,
+            #session{due = [{Read, #{drained := Drained} = Claims} | Later]} = Session})
+  when Messages >= Read, Drained =:= [] orelse Definitions >= Read ->
     add_claims({maps:merge(Part, Claims), Session#session{due = Later}});
 add_claims(Unchanged) -> Unchanged.
 
