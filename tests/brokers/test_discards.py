@@ -30,6 +30,12 @@ _LIST_DISCARDS = """
 [Name || Name <- Names,
          warren_replication_metadata:read_own([discards, Source, <<"/">>, Name, <<"quorum">>]) =/= none]
 """
+_ADD_DISCARDS = """
+Discard = {warren_replication_role:read_epoch(), 0},
+[warren_replication_metadata:write_own([discards, Source, <<"jobs">>, integer_to_binary(Job), <<"quorum">>],
+                                       Discard) || Job <- lists:seq(1, Count)],
+ok
+"""
 _READ_COMPARED_EPOCH = """
 [Epoch || {Epoch, []} <- [warren_replication_metadata:read_own([compared, <<"east">>])]]
 """
@@ -235,6 +241,22 @@ def test_only_what_a_client_has_discarded_in_the_open_region_is_dropped(pair):
     assert counts == [len(OLD), len(LATE)]
     delete(new, "vhosts", CONVERTING)
     wait_for_value(lambda: old.get("vhosts", CONVERTING), None)
+
+
+def test_queues_that_come_and_go_do_not_fill_the_metadata_store(pair):
+    old, new = pair.primary, pair.standby
+    old.declare("known")
+    pair.wait_for_definitions()
+    pair.cut(old)
+    old.publish("known", LATE)
+    pair.begin_promotion(new, planned=False)
+    new.evaluate(_ADD_DISCARDS, Source=old.name, Count=1000)
+    new.declare("job")
+    for name in ("job", "known"):
+        delete(new, "queues", "/", name)
+    assert new.evaluate(_LIST_DISCARDS, Source=old.name, Names=["job", "known"]) == ["known"]
+    finish_promotion(pair, old)
+    assert new.count("known") is None
 
 
 def test_discards_survive_a_new_leader_and_a_restart_and_are_deleted_in_the_end(tmp_path):

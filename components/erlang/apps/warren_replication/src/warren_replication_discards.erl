@@ -25,6 +25,8 @@
 -define(TIMEOUT, 5000).
 %% Milliseconds for which a source that knows of its successor may still take messages.
 -define(CLOSING, 10_000).
+%% So many discards are kept before those are left out that probably end nothing.
+-define(MOST, 1000).
 
 %% Makes the table of the steps that run on this broker.
 -spec new() -> ok.
@@ -46,9 +48,20 @@ record(Target, Sources) ->
     Replicas = warren_replication_store:inspect(summarize, []),
     %% An offset includes the time that a part took, so each message in the replica counts as earlier.
     _ = [write([Source | Path], Epoch, Now - maps:get(clock_offset, maps:get(Source, Replicas, #{}), 0))
-         || Source <- Sources, Path <- [Target | list_stream_ids(Source, Target)]],
+         || Source <- Sources, has_room(Source, Target), Path <- [Target | list_stream_ids(Source, Target)]],
     {_, Node} = warren_replication_store:leader(),
     erpc:call(Node, ?MODULE, await_steps, [Target], ?TIMEOUT).
+
+%% An application that declares and deletes a queue for each job would fill the metadata store while a region
+%% is lost. The source has such a queue only if it was declared there within the lag.
+-spec has_room(binary(), target()) -> boolean().
+has_room(Source, [Vhost, Name, _] = Target) ->
+    IsTarget = fun(#{vhost := Of, name := Named}) -> {Of, Named} =:= {Vhost, Name} end,
+    warren_replication_store:inspect(find_definition, [Source, [<<"queues">>, Vhost, Name]]) =/= none
+        orelse read([Source | Target]) =/= []
+        orelse map_size(warren_replication_metadata:list_own(discards)) < ?MOST
+        orelse lists:any(IsTarget, maps:values(warren_replication_store:inspect(list_queues, [Source])));
+has_room(_, _) -> true.
 
 %% Returns the target with each id that the stream has at the source (warren_replication_superseded).
 -spec list_stream_ids(binary(), target()) -> [[binary()]].
