@@ -14,6 +14,7 @@ from tests.lab.releases.ledger import publishing_to, wait_for_more
 from tests.lab.replication.estate import QUORUM, STREAM, Replicated, consume_all, create_volumes
 from tests.lab.replication.messages import make_bodies
 from tests.lab.replication.readers import StreamRegion
+from tests.lab.replication.tariffs import read_tariff, retain_tariff
 from tests.lab.waiting import poll_until
 from tests.releases import BASELINE, COMMITS
 from tests.support.stream_client import Stream
@@ -67,7 +68,7 @@ def test_reader_gets_exactly_its_backlog_after_an_upgrade_and_a_switchover(tmp_p
             assert confirmed <= {body for _, _, body in consume_all(channel, "orders")}
 
 
-def test_stream_that_has_jumped_keeps_its_offsets_through_an_upgrade_and_a_switchover(
+def test_jumped_offsets_and_retained_messages_survive_an_upgrade_and_a_switchover(
     tmp_path, monkeypatch
 ):
     monkeypatch.setenv("WARREN_BACKUP_PASSWORD", "of the lab")
@@ -91,6 +92,8 @@ def test_stream_that_has_jumped_keeps_its_offsets_through_an_upgrade_and_a_switc
         with publishing_to(stack, log.name, STREAM) as confirmed:
             wait_for_more({log.name: confirmed}, 20)
             stack.deploy(exits.enter_context(checkout(ROOT, COMMITS[BASELINE])), epoch=3)
+            retain_tariff(stack, "east", b"31")
+            poll_until(lambda: read_tariff(stack, "east") == [b"31"])
             stack.deploy(ROOT, epoch=3)
             wait_for_more({log.name: confirmed}, 20)
         in_east = log.read(east, remembered)
@@ -101,3 +104,4 @@ def test_stream_that_has_jumped_keeps_its_offsets_through_an_upgrade_and_a_switc
         assert (copied, body) == (in_east, b"new")
         assert offset // SMALLEST_JUMP == 2, "the stream has jumped again"
         assert log.resume(west) == log.read_bodies(west, remembered)
+        assert read_tariff(stack, "west") == [b"31"]

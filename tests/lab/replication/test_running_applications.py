@@ -10,11 +10,11 @@ import subprocess
 
 import pytest
 from paho.mqtt import client as mqtt
-from paho.mqtt import publish as mqtt_publish
 
 from tests.lab.replication.estate import STREAM, USER
 from tests.lab.replication.messages import make_bodies
 from tests.lab.replication.readers import StreamRegion
+from tests.lab.replication.tariffs import read_tariff, retain_tariff
 from tests.lab.waiting import poll_until
 from tests.support.stream_client import Stream
 from tests.support.tutorials.programs import install_node_package
@@ -62,25 +62,8 @@ def leave_device_offline(stack):
     device.on_subscribe = lambda *_: device.disconnect()
     device.connect(where["host"], where["port"])
     device.loop_forever()
-    mqtt_publish.single(
-        "tariff", b"31", 1, True, where["host"], where["port"], auth=login, tls=trust
-    )
+    retain_tariff(stack, "east", b"31")
     poll_until(lambda: stack.count_messages("east").get("mqtt-subscription-meterqos0") == 1)
-
-
-def read_tariff(stack, region):
-    """Returns what a new subscriber gets. A retained message comes before the answer to its next packet."""
-    where, payloads = stack.describe_client(region, "mqtts"), []
-    device = mqtt.Client(mqtt.CallbackAPIVersion.VERSION2)
-    device.username_pw_set(USER, stack.outputs.users[USER])
-    device.tls_set_context(ssl.create_default_context(cadata=stack.outputs.ca))
-    device.on_connect = lambda *_: device.subscribe("tariff", 0)
-    device.on_subscribe = lambda *_: device.unsubscribe("tariff")
-    device.on_message = lambda _client, _data, message: payloads.append(message.payload)
-    device.on_unsubscribe = lambda *_: device.disconnect()
-    device.connect(where["host"], where["port"])
-    device.loop_forever()
-    return payloads
 
 
 def test_applications_go_on_after_a_switchover_and_a_failover(stack, tmp_path):
