@@ -24,6 +24,20 @@ _LEAD_STORE = """
 catch ra:transfer_leadership(warren_replication_store:leader(), warren_replication_store:member()),
 warren_replication_store:is_leader()
 """
+_LIST_REPLICAS = """
+Writer = warren_replication_osiris:find_writer(<<"/">>, Name),
+Replicas = erpc:call(node(Writer), warren_replication_osiris, list_replicas, [Writer]),
+"""
+_SUSPEND_MEMBER = f"""{_LIST_REPLICAS}
+length(Replicas) =:= 2 andalso sys:suspend(hd(Replicas)) =:= ok
+    andalso base64:encode(term_to_binary(hd(Replicas)))
+"""
+_COUNT_OTHER_MEMBERS = (
+    f"{_LIST_REPLICAS} length(Replicas -- [binary_to_term(base64:decode(Member))])"
+)
+_LIST_UPDATING = """
+[Node || {_, Node, _} <- warren_replication_stuck_members:list_updating(rabbit_stream_coordinator:state())]
+"""
 _FIND_WRITER = 'node(warren_replication_osiris:find_writer(<<"/">>, Name))'
 
 
@@ -86,6 +100,22 @@ def test_each_member_of_a_standbys_stream_keeps_what_the_primary_has_through_res
         wait_until(lambda: west.count(log.name))
         regions.switch_over()
         assert log.read(west)[-len(kept) :] == kept
+
+
+def test_member_that_has_missed_a_raised_limit_is_started_again(tmp_path, log):
+    with run_regions(tmp_path, east=1, west=3) as regions:
+        east, west = regions.all
+        west.wait_for_voters()
+        limits = {"max_length_bytes": 20_000, "stream_max_segment_size_bytes": 3000}
+        east.declare(log.name, queue_type="stream", **limits)
+        log.publish(east, [b"first"])
+        west.wait_for_streams(east)
+        member = wait_until(lambda: west.evaluate(_SUSPEND_MEMBER, Name=log.name))
+        log.publish(east, make_bodies("m", 50, 100))
+        west.wait_for_streams(east)
+        wait_until(lambda: west.evaluate(_LIST_UPDATING))
+        west.evaluate("exit(binary_to_term(base64:decode(Member)), kill)", Member=member)
+        wait_for_value(lambda: west.evaluate(_COUNT_OTHER_MEMBERS, Name=log.name, Member=member), 2)
 
 
 def test_second_standby_keeps_the_offsets_through_a_failover(tmp_path, log):

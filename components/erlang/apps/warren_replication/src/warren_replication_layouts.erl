@@ -26,6 +26,10 @@ list_records() ->
      {osiris_writer, osiris_writer, #{log => 3, tracking => 4}},
      {osiris_log, osiris_log, #{mode => 3}},
      {osiris_log, write, #{segment_size => 3}},
+     %% warren_replication_stuck_members
+     {rabbit_stream_coordinator, rabbit_stream_coordinator, #{streams => 2}},
+     {rabbit_stream_coordinator, stream, #{members => 7}},
+     {rabbit_stream_coordinator, member, #{current => 5}},
      %% warren_replication_dead_end
      {amqqueue, queue_target, [name, target]},
      %% warren_replication_alarms, warren_replication_stomp and warren_watchdog_access
