@@ -16,7 +16,7 @@ from tests.brokers.cluster import Cluster
 from tests.brokers.devices import connect_device, read_retained, retain
 from tests.brokers.oracle.dice import Dice
 from tests.brokers.oracle.messages import draw_mqtt5_properties
-from tests.brokers.regions import Regions
+from tests.brokers.regions import Regions, now_ms
 from tests.brokers.waiting import wait_for_value, wait_until
 
 TOPICS = ("tariff", "a/b", "a/b/", "/a", "größe/队列", "with space")
@@ -198,7 +198,7 @@ def test_clients_stay_connected_when_the_store_crashes(pair, vhost):
 
 
 @pytest.mark.soak
-def test_a_standby_whose_store_hangs_still_gets_the_queues(pair, vhost):
+def test_a_standby_whose_store_hangs_gets_the_queues_and_later_the_retained_messages(pair, vhost):
     old, new = pair.primary, pair.standby
     new.evaluate("sys:suspend(warren_broker_retained_server)")
     with connect_device(old.broker, vhost) as device:
@@ -208,7 +208,12 @@ def test_a_standby_whose_store_hangs_still_gets_the_queues(pair, vhost):
     old.publish("beside.retained", [b"order"])
     count = "[Count || _ := #{count := Count} <- warren_replication_store:inspect(list_queues, [Source])]"
     wait_for_value(lambda: sum(new.evaluate(count, Source=old.name)), 1)
-    new.evaluate("sys:resume(warren_broker_retained_server)")
+    since = now_ms()
+    new.wait_for_replica(old, lambda replica: replica["complete_until"] > since)
+    assert list(new.replica(old)["errors"]) == ["retained"]
+    # The request that waits for the server ends with it.
+    new.evaluate("exit(whereis(warren_broker_retained_server), kill)")
+    new.wait_for_replica(old, lambda replica: not replica["errors"])
     pair.switch_over()
     assert read_retained(new.broker, "tariff", vhost) == b"late"
 

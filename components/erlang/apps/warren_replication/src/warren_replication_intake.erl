@@ -62,10 +62,14 @@ are_brokers_upgraded() ->
 store(Received, #intake{source = Source, swept = Swept} = Before) ->
     Now = os:system_time(millisecond),
     Intake = store_retained(Received, Now, Before),
-    %% The queues go on without the retained messages, but the replica counts as behind.
+    %% The queues go on without the retained messages, and so does a failover. A switchover waits for them.
     Omitted = case Intake#intake.unretained of
-                  none -> [retained];
-                  _ -> [retained, complete_until, acknowledged_until]
+                  none ->
+                      warren_replication_status:clear_error({retained, Source}),
+                      [retained];
+                  _ ->
+                      warren_replication_status:record_error({retained, Source}, {text, <<"not stored">>}),
+                      [retained, acknowledged_until]
               end,
     Parts = [convert_times(maps:without(Omitted, Part), Now) || Part <- Received],
     %% Before the messages, which a region with a lower epoch must not restore.
