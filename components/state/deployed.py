@@ -28,7 +28,11 @@ from warren.components.state.application_objects import (
 from warren.components.state.export import ExportError, export_deployment
 from warren.components.state.format_check import check_state_format
 from warren.components.state.ownership import is_own_resource, may_be_own
-from warren.components.state.placeholders import has_only_own_data, read_placeholder
+from warren.components.state.placeholders import (
+    fill_placeholders,
+    has_only_own_data,
+    read_placeholder,
+)
 from warren.components.state.records import ResourceRecord, parse_records
 from warren.components.state.resources import (
     BROKERS,
@@ -234,7 +238,8 @@ def read_state() -> DeployedState | None:
     except ExportError as error:
         deployment = {}
         failure = str(error) or "it gave no reason"
-    state = _ask_engine(stack) or export_state(stack)
+    # The engine tells only outputs, and this export has the secrets among the inputs encrypted.
+    state = (None if fill_placeholders(deployment) else _ask_engine(stack)) or export_state(stack)
     if failure:
         return replace(state, unfinished=guess_unfinished(state.outputs, failure))
     unfinished = parse_unfinished(deployment, state.outputs)
@@ -322,6 +327,7 @@ def export_state(stack: str) -> DeployedState:
             f"Cannot check what this update deletes: {error}. Make sure that `pulumi stack export` works in "
             "this directory. Nothing was changed."
         ) from None
+    fill_placeholders(deployment)
     resources = _index_resources(deployment)
     own = _select_own(resources)
     others = {urn: item.copy for urn, item in _select_others(resources, own).items()}

@@ -45,6 +45,26 @@ def is_postponed(outputs: object) -> bool:
     return read_placeholder(outputs) == ABSENT
 
 
+def fill_placeholders(deployment: Mapping[str, Any]) -> bool:
+    """Gives the placeholders of an export their inputs as outputs, where they have none. Returns if any had.
+
+    A provider without a cluster answers a read with the state that it was sent, and Pulumi's CLI 3.271 to
+    3.274 sends none.
+    """
+    resources: list[dict[str, Any]] = deployment.get("resources") or []
+    empty = [
+        resource
+        for resource in resources
+        if resource.get("external")
+        and resource["type"].startswith("kubernetes:")
+        and resource.get("inputs")
+        and not resource.get("outputs")
+    ]
+    for resource in empty:
+        resource["outputs"] = resource["inputs"]
+    return bool(empty)
+
+
 def describe_placeholder(type_: str, deployed: Mapping[str, Any], kind: str) -> Placeholder:
     """Returns the ID and the properties of a placeholder, with what the guards and other regions need.
 

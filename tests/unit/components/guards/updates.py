@@ -98,9 +98,9 @@ class Update:
         if token != READ_STATE:
             self.asked.append(token)
             return Mocks().call(MockCallArgs(token, arguments, ""))[0]
-        return {"outputs": {urn: self._describe_deployed(urn) for urn in self.before}}
+        return {"outputs": {urn: self.describe_deployed(urn) for urn in self.before}}
 
-    def _describe_deployed(self, urn):
+    def describe_deployed(self, urn):
         if (old := self.earlier.get(urn)) is None:
             read = self.earlier_external.get(urn)
             return {"outputs": self.before[urn]} | (
