@@ -40,7 +40,7 @@ jobs:
         if: matrix.target == 'test-journey'
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          pulumi-version: 3.272.0
+          pulumi-version: 3.280.0
       - name: Install the keys of the images' packages
         run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
       # Brokers need root file systems, network namespaces and control groups, which only root may make.
@@ -100,6 +100,6 @@ jobs:
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          pulumi-version: 3.272.0
+          pulumi-version: 3.280.0
       - run: make venv
       - run: sudo env "PATH=$PATH" WARREN_REQUIRE=. .venv/bin/python -m pytest tests/pulumi/test_journey.py tests/pulumi/test_readme.py

@@ -37,7 +37,7 @@ jobs:
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          pulumi-version: 3.272.0
+          pulumi-version: 3.280.0
       - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with:
           node-version: 26
@@ -88,7 +88,7 @@ jobs:
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          pulumi-version: 3.272.0
+          pulumi-version: 3.280.0
       - name: Install two of the clients
         run: sudo apt-get update && sudo apt-get install --yes php-cli php-amqplib amqp-tools
       - run: make venv
@@ -130,7 +130,7 @@ jobs:
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          pulumi-version: 3.272.0
+          pulumi-version: 3.280.0
       - name: Start two clusters with load balancers
         run: |
           go install sigs.k8s.io/kind@v0.33.0

@@ -107,7 +107,7 @@ jobs:
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          pulumi-version: 3.272.0
+          pulumi-version: 3.280.0
       - name: Install what the program needs
         id: install
         run: |

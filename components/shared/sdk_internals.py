@@ -47,6 +47,13 @@ def _import_name(module: str, name: str) -> Any:
         raise UnsupportedSdkError(f"{module}.{name}") from None
 
 
+# The CLI runs a program with a script that is written for the SDK of its own version. From 3.279 on, that
+# script looks this class up at any error, and without it buries the error in tracebacks of its own.
+vars(import_module("pulumi.runtime.settings")).setdefault(
+    "_ErrorAlreadyReported", type("_ErrorAlreadyReported", (pulumi.RunError,), {})
+)
+
+
 def _read_attribute(owner: object, name: str) -> Any:
     try:
         return getattr(owner, name)

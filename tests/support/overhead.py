@@ -18,6 +18,12 @@ WITHIN_A_TEST, BETWEEN_TESTS = 1_000_000, 20_000
 GROWTH = 1.5
 """Factor by which the frozen objects grow until all of them are walked again."""
 
+_STACK_TRACES = {
+    "_get_stack_trace": source_pb2.StackTrace,
+    "_get_stack_trace_and_source_position": lambda: (source_pb2.StackTrace(), None),
+}
+"""The function of the pinned SDK, and that of the newest one."""
+
 _frozen_after_walks = [0]
 
 
@@ -27,7 +33,8 @@ def pytest_configure(config: pytest.Config) -> None:
     config.add_cleanup(gc.freeze)
     # The SDK sends a stack trace with each resource, pytest's frames included. Only Pulumi's engine reads it.
     patch = pytest.MonkeyPatch()
-    patch.setattr("pulumi.runtime.resource._get_stack_trace", source_pb2.StackTrace)
+    for name, stand_in in _STACK_TRACES.items():
+        patch.setattr(f"pulumi.runtime.resource.{name}", stand_in, raising=False)
     # The same goes for aliases, of which a resource of Azure has dozens: one for each API version.
     patch.setattr("pulumi.resource.collapse_alias_to_urn", lambda alias, *_: alias)
     patch.setattr("pulumi.runtime.resource.prepare_aliases", _prepare_former_names)
