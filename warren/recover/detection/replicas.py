@@ -31,7 +31,7 @@ class Replica:
         unreadable: queues that have no leader there, or can't be read.
         errors: the last errors of the plugin's workers `receiver`, `restore` and `definitions`;
             under `messages`, a sentence about messages that this region can't decode; under `retained`,
-            why it can't store MQTT's retained messages.
+            one about MQTT's retained messages.
         paused: whether an alarm of this region keeps it from fetching messages.
         orphaned: messages that only this replica has, which its region hands over by itself.
         restored: all messages that this region has ever restored from it.
@@ -90,7 +90,7 @@ class Replica:
         if "definitions" in self.errors:
             yield f"a definition of {source} does not follow: {self.errors['definitions']}"
         if "retained" in self.errors:
-            yield f"MQTT's retained messages of {source} can't be stored"
+            yield self.errors["retained"]
         if self.orphaned:
             yield (
                 f"{self.orphaned} messages of {source} are only in this replica; they are handed to the "

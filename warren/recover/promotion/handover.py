@@ -119,7 +119,7 @@ def _describe_wait(
 ) -> str:
     parts = [] if replica.failure else [doing]
     parts += replica.list_gaps(source)
-    kinds = ("restore", "definitions", *(["receiver"] if needs_connection else []))
+    kinds = ("restore", "definitions", "retained", *(["receiver"] if needs_connection else []))
     parts += [replica.errors[kind] for kind in kinds if kind in replica.errors]
     return "; ".join(part.removesuffix(".") for part in parts)
 

@@ -49,8 +49,7 @@ check_replica(Source, #{errors := Errors, unreadable := Unreadable} = Replica) -
         ++ [{lasting, Text} || #{messages := Text} <- [Errors]]
         ++ [{passing, ["queue ", Queue, " of ", Source, " has no leader, or can't be read"]}
             || Queue <- Unreadable]
-        ++ [{passing, ["MQTT's retained messages of ", Source, " can't be stored"]}
-            || #{retained := _} <- [Errors]]
+        ++ [{passing, Text} || #{retained := Text} <- [Errors]]
         ++ [{passing, ["a definition does not follow: ", Text]} || #{definitions := Text} <- [Errors]].
 
 %% What the stack leaves out on purpose is no obstacle.

@@ -36,7 +36,7 @@ each_obstacle_says_whether_waiting_helps_test_() ->
              {replica, false, "a memory or disk alarm", #{paused => true}, #{}},
              {replica, false, "queue shop/q of east has no leader", #{unreadable => [<<"shop/q">>]}, #{}},
              {replica, false, "a definition does not follow: x", #{errors => #{definitions => <<"x">>}}, #{}},
-             {replica, false, "MQTT's retained messages of east", #{errors => #{retained => <<>>}}, #{}},
+             {replica, false, "not stored", #{errors => #{retained => <<"not stored">>}}, #{}},
              {replica, true, "undecodable", #{errors => #{messages => <<"undecodable">>}}, #{}},
              {unprotected, false, "which messages of east are unprotected", #{}, #{inventory => none}},
              {unprotected, false, "the last count", #{}, #{message => #{time => 160_000}}},

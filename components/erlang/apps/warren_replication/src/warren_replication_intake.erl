@@ -21,6 +21,7 @@
 -define(PATIENCE, 250).
 %% Milliseconds after which a new session asks again for retained messages that could not be stored.
 -define(RETAIN_AGAIN, 30_000).
+-define(UNRETAINED, <<"the standby can't store MQTT's retained messages">>).
 
 %% Starts a session, and returns what its first request says of the store.
 -spec open(binary(), binary(), warren_replication_config:config()) -> {map(), intake()}.
@@ -68,7 +69,7 @@ store(Received, #intake{source = Source, swept = Swept} = Before) ->
                       warren_replication_status:clear_error({retained, Source}),
                       [retained];
                   _ ->
-                      warren_replication_status:record_error({retained, Source}, {text, <<"not stored">>}),
+                      warren_replication_status:record_error({retained, Source}, {text, ?UNRETAINED}),
                       [retained, acknowledged_until]
               end,
     Parts = [convert_times(maps:without(Omitted, Part), Now) || Part <- Received],
