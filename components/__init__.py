@@ -6,6 +6,7 @@ docs/components.md teaches them. Each is imported on first use, so that commands
 
 from __future__ import annotations
 
+import sys
 from importlib import import_module
 from typing import TYPE_CHECKING
 
@@ -51,6 +52,9 @@ _MODULES = {
     "ShovelLink": "link",
     "VirtualHost": "virtual_host",
 }
+
+if "pulumi" in sys.modules:  # the program may fail before it uses a class
+    import_module("warren.components.shared.sdk_internals")
 
 if not TYPE_CHECKING:  # a type checker would take any misspelt name for one of these
 

@@ -48,8 +48,8 @@ def is_postponed(outputs: object) -> bool:
 def fill_placeholders(deployment: Mapping[str, Any]) -> bool:
     """Gives the placeholders of an export their inputs as outputs, where they have none. Returns if any had.
 
-    A provider without a cluster answers a read with the state that it was sent, and Pulumi's CLI 3.271 to
-    3.274 sends none.
+    A provider without a cluster answers a read with the state that it was sent, and Pulumi's CLI 3.271.0 to
+    3.274.0 sends none.
     """
     resources: list[dict[str, Any]] = deployment.get("resources") or []
     empty = [

@@ -1,4 +1,4 @@
-"""Pulumi's CLI 3.271 to 3.274 stores a placeholder with its inputs alone, and later updates still know it."""
+"""Pulumi's CLI 3.271.0 to 3.274.0 stores a placeholder without outputs, and later updates still know it."""
 
 from unittest import mock
 
