@@ -28,9 +28,7 @@ enforce(Broker, #{region := Region, members := Members} = Fence, Before, Now) ->
     Watchdogs = warren_agent_watchdog:describe(Broker, Nodes),
     Leased =
         warren_agent_watchdog:require_lease(decide_role(Cluster, Fence, Peers, Now), Fence, Watchdogs, Nodes),
-    #{role := Role, open := Open} = Verdict =
-        require("read a command's request",
-                warren_agent_promotion:hold_for_restore(Broker, Leased, Cluster#cluster.memory, Peers)),
+    #{role := Role, open := Open} = Verdict = hold_opening(Broker, Leased, Cluster, Peers),
     store_role(Broker, Cluster#cluster.stored, Role),
     %% Nobody grants a lease before there is a role.
     Rules = case Role of none -> maps:remove(automatic, Fence); _ -> Fence end,
@@ -75,6 +73,15 @@ decide_role(#cluster{memory = #{settled := Settled, boot := Boot} = Memory} = Cl
                                declared => Cluster#cluster.declared, stored => Cluster#cluster.stored,
                                memory => Memory#{settled := Cluster#cluster.serving orelse Settled},
                                vouched => Cluster#cluster.vouched}).
+
+%% A cluster that gets its first role while it serves applications is open already, and has no predecessor.
+-spec hold_opening(broker(), warren_agent_role:verdict(), #cluster{}, map()) -> warren_agent_role:verdict().
+hold_opening(_, Verdict, #cluster{serving = Serving, memory = #{role := none, settled := Settled}}, _)
+  when Serving; Settled ->
+    Verdict;
+hold_opening(Broker, Verdict, #cluster{memory = Memory}, Peers) ->
+    require("read a command's request",
+            warren_agent_promotion:hold_for_restore(Broker, Verdict, Memory, Peers)).
 
 -spec store_role(broker(), role(), role()) -> ok.
 store_role(_, Same, Same) -> ok;

@@ -14,7 +14,7 @@ put(Table, Key, Value) -> true = ets:insert(Table, {Key, Value}), ok.
 broker(Table) ->
     warren_agent_fake:broker(
       #{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
-        {rabbit_khepri, get_store_id} => store,
+        {rabbit_khepri, get_store_id} => store, {warren_replication, fence_users} => [],
         {rabbit_runtime_parameters, value_global} => not_found,
         {rabbit_khepri, get} => fun([Name, _]) ->
                                         case held(Table, Name) of
@@ -127,10 +127,11 @@ enabling_the_fence_keeps_a_serving_region_open_test() ->
     _ = Tick(#{}),
     ?assertMatch(#{open := false}, warren_agent_fence:status()).
 
-%% Its users belong to other owners, so the fence names none.
+%% Its users belong to other owners, so the fence names none. The plugin has not counted its streams yet.
 a_cluster_that_gets_its_first_standby_never_closes_test() ->
     Items = [{<<"users">>, [<<"/api/users/admin">>]}],
     {Table, _, Tick} = begun(#{warren_fence => none, warren_declared => Items}),
+    warren_agent_cache:put(config, (warren_agent_config:current())#{replication => #{}}),
     _ = Tick(#{}),
     ?assertMatch(#{open := true, role := none}, warren_agent_fence:status()),
     put(Table, warren_declared, [{<<"global_parameters">>, [<<"/api/global-parameters/warren_fence">>]}]),
