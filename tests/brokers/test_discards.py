@@ -36,6 +36,7 @@ Discard = {warren_replication_role:read_epoch(), 0},
                                        Discard) || Job <- lists:seq(1, Count)],
 ok
 """
+_MARK_FOLLOWED = "warren_replication_status:update({replica, Source}, #{followed_until => -1})"
 _READ_COMPARED_EPOCH = """
 [Epoch || {Epoch, []} <- [warren_replication_metadata:read_own([compared, <<"east">>])]]
 """
@@ -56,6 +57,13 @@ def fill_queue(region: Region, name: str, bodies: list[bytes], vhost="/") -> Non
 
 def delete(region: Region, *path: str) -> None:
     assert region.request("DELETE", *path)[0] == 204
+
+
+def wait_for_comparison(region: Region, source: Region) -> None:
+    """Waits for a whole turn of the worker that follows a region's definitions."""
+    for _ in range(2):
+        region.evaluate(_MARK_FOLLOWED, Source=source.name)
+        region.wait_for_replica(source, lambda replica: replica["followed_until"] != -1)
 
 
 def finish_promotion(pair: Regions, old: Region) -> None:
@@ -241,6 +249,20 @@ def test_only_what_a_client_has_discarded_in_the_open_region_is_dropped(pair):
     assert counts == [len(OLD), len(LATE)]
     delete(new, "vhosts", CONVERTING)
     wait_for_value(lambda: old.get("vhosts", CONVERTING), None)
+
+
+def test_deleted_queue_does_not_return_while_the_new_primary_is_closed_again(pair):
+    """As after a restart of all its brokers, before the promotion has ended."""
+    old, new = pair.primary, pair.standby
+    old.declare("deleted")
+    pair.wait_for_definitions()
+    pair.begin_promotion(new, planned=False)
+    wait_for_comparison(new, old)
+    delete(new, "queues", "/", "deleted")
+    new.direct(open=False)
+    wait_for_comparison(new, old)
+    finish_promotion(pair, old)
+    assert new.count("deleted") is None
 
 
 def test_queues_that_come_and_go_do_not_fill_the_metadata_store(pair):

@@ -38,6 +38,7 @@ run(Source, Config) -> run(Source, Config, {none, warren_replication_metadata:ne
           no_return().
 run(Source, Config, {Last, Before, Retry}) ->
     Directive = warren_replication_status:read_directive(),
+    warren_replication_inheritance:record_opening(Source, Directive),
     Followed = find_followed(Source, Directive),
     warren_replication_status:update({replica, Source}, #{Key => 0 || Key := 0 <- Followed}),
     Cause = {Directive, warren_replication_status:read_field({definitions, Source}, arrival)},
@@ -99,11 +100,11 @@ find_task(Source, #{adopt := Tokens, epoch := Epoch} = Directive) ->
     Adopted = warren_replication_status:read_field({replica, Source}, adopted),
     IsAdopted = maps:find(Source, Tokens) =:= {ok, Adopted},
     IsPromoting = lists:member(Source, maps:keys(Tokens) ++ maps:get(promoting, Directive, [])),
+    HasOpened = warren_replication_inheritance:has_opened(Directive),
     case IsPromoting andalso not IsAdopted
         andalso warren_replication_store:query(get_definitions, [Source]) of
         false -> none;
-        {#{served := Served, objects := Objects}, Deleted}
-          when Served =:= Epoch - 1, not map_get(open, Directive) ->
+        {#{served := Served, objects := Objects}, Deleted} when Served =:= Epoch - 1, not HasOpened ->
             build_following(Objects, Deleted);
         {#{objects := Objects}, _} -> {adopt, Objects, []}
     end.

@@ -5,10 +5,24 @@
 %% have arrived since the last comparison are created, and those that have failed.
 -module(warren_replication_inheritance).
 
--export([record_comparison/3, omit_compared/2]).
+-export([record_opening/2, has_opened/1, record_comparison/3, omit_compared/2]).
 
 -type key() :: warren_replication_definitions:key().
 -type objects() :: warren_replication_definitions:objects().
+
+%% Notes that the region is open during a promotion. If all its brokers restart, it is closed again for a
+%% while, and must not take that for the time before it opened.
+-spec record_opening(binary(), warren_replication_status:directive()) -> ok.
+record_opening(Source, #{open := true, epoch := Epoch, promoting := Sources}) ->
+    _ = lists:member(Source, Sources) andalso warren_replication_metadata:read_own([opened]) =/= Epoch
+        andalso warren_replication_metadata:write_own([opened], Epoch),
+    ok;
+record_opening(_, _) -> ok.
+
+%% Says whether applications may have changed definitions at the directive's epoch.
+-spec has_opened(warren_replication_status:directive()) -> boolean().
+has_opened(#{epoch := Epoch} = Directive) ->
+    maps:get(open, Directive, true) orelse warren_replication_metadata:read_own([opened]) =:= Epoch.
 
 %% Notes the objects of a source that this region has, or has had. They are kept in memory. The metadata store
 %% only says that a promotion has made a comparison, and which objects have failed in it.
@@ -26,7 +40,7 @@ record_comparison(Source, Objects, Failed) ->
 -spec omit_compared(binary(), objects()) -> objects().
 omit_compared(Source, Objects) ->
     Epoch = warren_replication_role:read_epoch(),
-    case {maps:get(open, warren_replication_status:read_directive(), true),
+    case {has_opened(warren_replication_status:read_directive()),
           warren_replication_status:read_field({definitions, Source}, compared),
           warren_replication_metadata:read_own([compared, Source])} of
         {false, _, _} -> Objects;
