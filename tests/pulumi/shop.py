@@ -32,14 +32,16 @@ shop = mq.VirtualHost(
     clusters=list(clusters.values()),
     exchanges={{"orders": {{"type": "fanout"}}, "billing": {{"type": "fanout"}}}},
     queues={queues},
-    bindings=[{{"exchange": "orders", "queue": "orders"}}, {{"exchange": "billing", "queue": "billing"}}],
+    bindings=[{{"exchange": name, "queue": f"{{name}}.work"}} for name in ("orders", "billing")],
     users={{"app": {{"role": "application", "permissions": {{"shop": {permissions}}}}}}},
 )
 ends = {{"source": dr, "target": clusters["asia"], "vhost": shop}}
 if "orders" in {links}:
     mq.FederationLink("orders", exchanges="^orders$", **ends)
 if "billing" in {links}:
-    mq.ShovelLink("billing", mode="copy", source_exchange="billing", destination_queue="billing", **ends)
+    mq.ShovelLink(
+        "billing", mode="copy", source_exchange="billing", destination_queue="billing.work", **ends
+    )
 pulumi.export("credentials", shop.user_credentials)
 """
 _FOREIGN = """
@@ -77,7 +79,8 @@ class Shop:
         self.has_application, self.has_publishers = True, False
         self.roles = {"primary": "east", "standby": ["west"], "epoch": 1}
         self.clusters = {"east": {}, "west": {}, "asia": {}}
-        self.queues, self.links = {"orders": {}, "billing": {}, "backlog": {}}, ["orders"]
+        self.queues = {"orders.work": {}, "billing.work": {}, "backlog": {}}
+        self.links = ["orders"]
         self.epoch, self._numbers = 1, itertools.count()
 
     def write_program(self):
@@ -209,7 +212,7 @@ class Shop:
     def assert_linked(self, exchange):
         bodies = {f"{exchange} {next(self._numbers)}" for _ in range(100)}
         publish(self.users[self.primary], self.primary, exchange, "", bodies)
-        consume(self.users["asia"], "asia", exchange, bodies)
+        consume(self.users["asia"], "asia", f"{exchange}.work", bodies)
 
     @contextlib.contextmanager
     def keep_ledger(self):
@@ -220,7 +223,7 @@ class Shop:
             yield
             ledger.await_confirms(self.primary)
         for name in (self.primary, "asia"):
-            consume(self.users[name], name, "orders", set(ledger.confirmed))
+            consume(self.users[name], name, "orders.work", set(ledger.confirmed))
         print(
             f"{self.primary} and asia have all {len(ledger.confirmed)} confirmed orders", flush=True
         )

@@ -135,15 +135,14 @@ def team(tmp_path_factory):
 
 def test_an_update_disconnects_only_the_consumer_that_loses_its_right(team):
     team.set_config({f"topology.users.leaver.permissions.{VHOST}.read": "^$"})
-    with (
-        consume_prices(team, "leaver") as (refused, leaked),
-        consume_prices(team, USER) as (allowed, delivered),
-    ):
-        update_under_ledger(team)
-        channel = allowed.channel()
-        for _ in range(10):
-            channel.basic_publish("", "prices", b"price")
-        poll_until(lambda: allowed.process_data_events() or len(delivered) == 10)
+    with consume_prices(team, "leaver") as (refused, leaked):
+        with consume_prices(team, USER) as (allowed, delivered):
+            update_under_ledger(team)
+            channel = allowed.channel()
+            for _ in range(10):
+                channel.basic_publish("", "prices", b"price")
+            poll_until(lambda: allowed.process_data_events() or len(delivered) == 10)
+        # Last, since Python's `ssl` reports a failed write again at the thread's next read of any socket.
         with pytest.raises(pika.exceptions.AMQPConnectionError):
             refused.channel()
     assert leaked == []
@@ -159,7 +158,7 @@ def test_no_role_queue_is_left_for_the_default_exchange(team):
     team.run("pulumi preview --diff --expect-no-changes")
 
 
-def test_a_vote_carries_the_mqtt_session_of_the_former_release(team):
+def test_a_vote_carries_an_mqtt_session(team):
     team.wait_until_replicated("west", "east")
     team.lab.cut("east")
     poll_until(lambda: team.takes("west"), team.status_now)

@@ -36,7 +36,8 @@ class Upgraded(Replicated):
         self.write_stack_file("east", epoch)
         warren(code, self.directory, "up", stack="roles")
         shown = warren(code, self.directory, "outputs", "--json", "--show-secrets", stack="roles")
-        self.outputs = parse_stack_outputs(json.loads(shown))
+        # Today's commands refuse an older release's outputs, of which the test needs only the logins.
+        self.outputs = parse_stack_outputs(json.loads(shown) | {"version": BASELINE})
 
 
 def test_reader_gets_exactly_its_backlog_after_an_upgrade_and_a_switchover(tmp_path, monkeypatch):
