@@ -210,7 +210,8 @@
       summary: The replica of {{ $labels.source }} needs attention
       description: >-
         A queue of that region can't be read, one of its definitions can't be created here, its messages can't be
-        restored, or messages that only this replica has are not handed over.
+        restored, its retained MQTT messages can't be stored, or messages that only this replica has are not
+        handed over.
       remedy: "`warren status` names the queue or the definition, and the reason."
       runbook: |
         [Replication](replication.md#when-something-fails) has each case. A replica that is behind raises LinkLagging.
