@@ -114,6 +114,7 @@ a_start_closes_first_and_opens_the_gate_then_test() ->
 %% A running stack gets a fence: its brokers restart one by one before anything is declared.
 enabling_the_fence_keeps_a_serving_region_open_test() ->
     {Table, _, Tick} = begun(#{warren_fence => none}),
+    warren_agent_cache:put(config, (warren_agent_config:current())#{replication => #{}}),
     State = Tick(#{}),
     ?assertMatch(#{open := false, role := none}, warren_agent_fence:status()),
     ?assertEqual({?LIMITS, infinity, none},

@@ -11,10 +11,12 @@
 -type objects() :: warren_replication_definitions:objects().
 
 %% Notes that the region is open during a promotion. If all its brokers restart, it is closed again for a
-%% while, and must not take that for the time before it opened.
+%% while, and must not take that for the time before it opened. A directive also says `open` of a closed
+%% region that may still have a client.
 -spec record_opening(binary(), warren_replication_status:directive()) -> ok.
 record_opening(Source, #{open := true, epoch := Epoch, promoting := Sources}) ->
-    _ = lists:member(Source, Sources) andalso warren_replication_metadata:read_own([opened]) =/= Epoch
+    _ = lists:member(Source, Sources) andalso warren_replication_role:read_openness() =:= open
+        andalso warren_replication_metadata:read_own([opened]) =/= Epoch
         andalso warren_replication_metadata:write_own([opened], Epoch),
     ok;
 record_opening(_, _) -> ok.
@@ -45,7 +47,7 @@ omit_compared(Source, Objects) ->
           warren_replication_metadata:read_own([compared, Source])} of
         {false, _, _} -> Objects;
         {_, {Epoch, Keys}, _} -> maps:without(Keys, Objects);
-        %% The store has a new leader.
+        %% The store has a new leader, which also leaves out what has arrived since the last comparison.
         {_, _, {Epoch, Failed}} -> maps:with(Failed, Objects);
         {_, {Before, Keys}, _} when Before =:= Epoch - 1 -> maps:without(Keys, Objects);
         _ -> Objects
