@@ -32,7 +32,7 @@ def test_a_program_fails_over_after_two_switchovers_and_a_broken_update_and_back
 
     shop.links.append("billing")
     shop.update()
-    shop.lab.heal("east")
+    shop.bring_back()
     shop.promote_standby()
     shop.assert_primary_open()
     shop.assert_linked("billing")

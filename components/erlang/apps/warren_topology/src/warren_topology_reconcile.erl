@@ -32,8 +32,12 @@ main(_) ->
 %% Pause: milliseconds until statistics are new.
 -spec run(warren_topology_http:client(), binary(), non_neg_integer()) -> ok.
 run(Client, Body, Pause) ->
-    warren_topology_http:wait_until_up(Client),
-    case json:decode(Body) of
+    Decoded = json:decode(Body),
+    case Decoded of
+        #{<<"switchover">> := Roles} -> warren_topology_switchover:await_brokers(Client, Roles);
+        _ -> warren_topology_http:wait_until_up(Client)
+    end,
+    case Decoded of
         %% These two jobs have only the modules that `components/roles/promotion.py` lists.
         #{<<"switchover">> := Declared} -> warren_topology_switchover:await_readiness(Client, Declared);
         #{<<"promotion">> := Declared} -> warren_topology_promotion:complete(Client, Declared);

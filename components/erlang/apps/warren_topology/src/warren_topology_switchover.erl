@@ -4,7 +4,7 @@
 %% switchover. Otherwise it fails with the reasons, and the update ends with the old roles.
 -module(warren_topology_switchover).
 
--export([await_readiness/2]).
+-export([await_brokers/2, await_readiness/2]).
 
 -type client() :: warren_topology_http:client().
 -type fields() :: #{binary() => json:decode_value()}.
@@ -14,7 +14,16 @@
 %% Checks, two seconds apart: five minutes.
 -define(ATTEMPTS, 150).
 
-%% Declared: as `components/roles/switchover.py` writes it.
+%% Declared: as `components/roles/switchover.py` writes it. A region may return with brokers that an
+%% unfinished update has broken.
+-spec await_brokers(client(), Declared :: fields()) -> ok.
+await_brokers(Client, Declared) ->
+    try warren_topology_http:wait_until_up(Client)
+    catch throw:{failed, Why} ->
+            Advice = "if the stack mends its brokers, update with the old roles first",
+            refuse_switchover(Declared, [Why, Advice])
+    end.
+
 -spec await_readiness(client(), Declared :: fields()) -> ok.
 await_readiness(Client, Declared) -> await_readiness(Client, Declared, 0, ?ATTEMPTS).
 

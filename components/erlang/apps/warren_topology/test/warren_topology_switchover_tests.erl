@@ -38,6 +38,13 @@ stranded_messages_fail_the_update_at_once_with_the_reason_and_the_key_test() ->
     ?assert(contains(Why, <<"no role was changed: unprotected: shop/?[2Jwork: 100 messages. ">>)),
     ?assert(contains(Why, <<"add \"switchover/west\" to accept_loss">>)).
 
+brokers_that_do_not_answer_fail_the_update_with_the_way_out_test() ->
+    {Client, _} = warren_topology_fake:client(#{{get, "/api/overview"} => {error, econnrefused}}),
+    Body = <<"{\"switchover\": {\"primary\": \"west\", \"loss\": \"switchover/west\"}}">>,
+    Why = try warren_topology_reconcile:run(Client, Body, 0) catch throw:{failed, Text} -> Text end,
+    ?assert(contains(Why, <<"no role was changed: the management API">>)),
+    ?assert(contains(Why, <<"update with the old roles first">>)).
+
 the_update_waits_for_what_is_on_its_way_until_two_checks_in_a_row_pass_test() ->
     ?assertEqual({ok, 5}, check([behind(), build_state([]), {error, timeout}, build_state([])])).
 
