@@ -42,7 +42,8 @@ def test_excluded_queue_of_any_vhost_stays_in_its_region(pair):
     publish(pair, "cache", 7)
     publish(pair, "orders", 3)
     pair.standby.catch_up(pair.primary)
-    assert pair.standby.replica(pair.primary)["messages"] == 3
+    # A sender may run with the old configuration for a moment. The next one takes its messages back.
+    wait_for_value(lambda: pair.standby.replica(pair.primary)["messages"], 3)
 
 
 def test_standby_has_a_synchronous_message_of_any_vhost_when_it_is_confirmed(pair):
