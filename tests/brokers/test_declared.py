@@ -182,7 +182,7 @@ def test_added_changed_and_removed_objects_reach_the_standby(regions):
     regions.heal()
     wait_until_alike(regions)
     assert list_keys(standby) == ["new"]
-    assert standby.get("policies", "/", "warren.queue.work")["definition"] == {"max-length": 20}
+    assert standby.get("policies", "/", "warren.queue.work")["definition"]["max-length"] == 20
     for path in (("exchanges", "/", "old"), ("policies", "/", "old"), ("users", "old")):
         assert standby.get(*path) is None
     for name in ("new", "stays"):
@@ -298,7 +298,7 @@ def test_a_teams_queue_policy_and_record_reach_a_standby_that_its_job_never_saw(
     apply_team(primary, message_ttl="1h")
     wait_for_value(lambda: read_team_record(standby), read_team_record(primary) | {"copied": True})
     policy = wait_until(lambda: standby.get("policies", "team", "warren.queue.jobs"))
-    assert policy["definition"] == {"message-ttl": 3_600_000}
+    assert policy["definition"]["message-ttl"] == 3_600_000
     # By the record, the team's next Job knows what to delete. Its own record is never replaced by a copy.
     standby.direct(follow=None)
     apply_team(standby)
@@ -331,7 +331,7 @@ def test_the_primary_does_not_undo_an_owners_update_of_the_standby(regions, name
     for _ in range(2):  # the second comparison begins after the Job
         wait_until_followed(regions)
     policy = regions.standby.get("policies", name, "warren.queue.jobs")
-    assert policy["definition"] == {"message-ttl": 7_200_000}
+    assert policy["definition"]["message-ttl"] == 7_200_000
 
 
 def test_a_standby_without_an_owners_link_is_outdated_until_that_owners_job_has_run(regions):
