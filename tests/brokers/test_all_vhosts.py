@@ -4,12 +4,17 @@ import pytest
 
 from tests.brokers.cluster import make_bodies
 from tests.brokers.regions import run_regions
-from tests.brokers.waiting import wait_for_value
+from tests.brokers.waiting import wait_for_value, wait_until
 from tests.releases import BASELINE, COMMITS
 from warren.components.settings.models.dr import ALL_VHOSTS, Dr, list_exclusions
 from warren.components.settings.models.topology.topology import Topology
 
 TEAM = "team"
+_HAS_CONFIGURED_WORKERS = """
+#{running := Running} = sys:get_state(warren_replication_coordinator),
+Wanted = warren_replication_coordinator:list_workers(warren_replication_config:read(), true),
+Wanted -- maps:keys(Running) =:= []
+"""
 
 
 @pytest.fixture
@@ -39,11 +44,11 @@ def exclude(pair, region, pattern):
 def test_excluded_queue_of_any_vhost_stays_in_its_region(pair):
     for region in pair.all:
         exclude(pair, region, "^cache")
+    wait_until(lambda: pair.primary.evaluate(_HAS_CONFIGURED_WORKERS))
     publish(pair, "cache", 7)
     publish(pair, "orders", 3)
     pair.standby.catch_up(pair.primary)
-    # A sender may run with the old configuration for a moment. The next one takes its messages back.
-    wait_for_value(lambda: pair.standby.replica(pair.primary)["messages"], 3)
+    assert pair.standby.replica(pair.primary)["messages"] == 3
 
 
 def test_standby_has_a_synchronous_message_of_any_vhost_when_it_is_confirmed(pair):

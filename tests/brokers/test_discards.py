@@ -37,6 +37,11 @@ Discard = {warren_replication_role:read_epoch(), 0},
 ok
 """
 _MARK_FOLLOWED = "warren_replication_status:update({replica, Source}, #{followed_until => -1})"
+_RECORD_OPENING = """
+Directive = #{open => true, epoch => 1000, promoting => [<<"north">>]},
+warren_replication_inheritance:record_opening(<<"north">>, Directive),
+warren_replication_inheritance:has_opened(Directive#{open := false})
+"""
 _READ_COMPARED_EPOCH = """
 [Epoch || {Epoch, []} <- [warren_replication_metadata:read_own([compared, <<"east">>])]]
 """
@@ -263,6 +268,12 @@ def test_deleted_queue_does_not_return_while_the_new_primary_is_closed_again(pai
     wait_for_comparison(new, old)
     finish_promotion(pair, old)
     assert new.count("deleted") is None
+
+
+def test_closed_region_that_counts_a_client_does_not_record_an_opening(pair):
+    """Its directive says `open` then. It would stop following the old primary's last definitions."""
+    assert pair.standby.evaluate(_RECORD_OPENING) is False
+    assert pair.primary.evaluate(_RECORD_OPENING) is True
 
 
 def test_queues_that_come_and_go_do_not_fill_the_metadata_store(pair):

@@ -60,6 +60,19 @@ def test_no_failback_opens_a_region_without_the_federation_that_it_has_missed(st
     fail_back_after_a_new_link(shop)
 
 
+def test_one_update_fails_back_to_a_region_that_has_missed_a_link(start_site):
+    shop = Shop(*start_site("east", "west", "asia"))
+    shop.deploy()
+    shop.fail_over()
+    shop.links.append("billing")
+    shop.update()
+    shop.lab.heal("east")
+    shop.promote_standby()
+    shop.assert_primary_open()
+    shop.assert_linked("billing")
+    shop.stack.await_healthy()
+
+
 def test_a_stack_file_fails_over_after_two_switchovers_and_a_broken_update(
     tmp_path_factory, tmp_path
 ):
