@@ -23,6 +23,9 @@ try warren_topology_reconcile:run(Client, Document, 0)
 catch throw:{failed, Why} -> Why
 end
 """
+_PURGE_CLASSIC_QUEUES = """
+[rabbit_amqqueue:purge(Queue) || Queue <- rabbit_amqqueue:list(), amqqueue:is_classic(Queue)], ok
+"""
 REASON = "unprotected: //stranded: 100 messages (a classic queue)"
 
 
@@ -36,6 +39,8 @@ def run_check(region, epoch):
 
 def test_update_and_command_refuse_to_strand_messages_and_then_keep_the_order(voters, outputs):
     old, new = find_roles(voters)
+    for region in (old, new):  # other tests share them
+        region.evaluate(_PURGE_CLASSIC_QUEUES)
     epoch = old.fetch_state()["role"]["epoch"] + 1
     switchover = Switchover(outputs, new.name, Path(), ["north"])
     wait_until(lambda: not switchover.run_preflight().reasons, switchover.run_preflight)
