@@ -117,7 +117,7 @@ class Lab(Model):
     regions: list[Label] = Field(
         min_length=1, description="Regions to start. Their contexts are lab-<region>."
     )
-    rabbitmq: list[Literal["4.3", "4.2", "4.0", "3.10"]] = Field(
+    rabbitmq: list[Literal["4.4", "4.3", "4.2", "4.0", "3.10"]] = Field(
         default=["4.3"],
         min_length=1,
         description="RabbitMQ series to build images for, as lab.local/rabbitmq:<series>.",

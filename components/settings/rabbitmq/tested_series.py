@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-TESTED_SERIES = ("4.3",)
+TESTED_SERIES = ("4.3", "4.4")
 """components/erlang/apps/warren_replication/README.md says how to add one."""
 
 
@@ -14,7 +14,7 @@ def name_acceptance(series: str) -> str:
 def describe_untested(series: str) -> str:
     """Returns what an untested series risks, without a full stop."""
     return (
-        f"warren's plugin was tested with RabbitMQ {', '.join(TESTED_SERIES)}, and never with {series}. "
+        f"warren's plugin was tested with RabbitMQ {' and '.join(TESTED_SERIES)}, and never with {series}. "
         "The plugin depends on RabbitMQ's internals, so the replication, converted queues "
         "and synchronous confirms may fail. Use a release of warren that supports this series"
     )

@@ -44,9 +44,9 @@ LOSSES = {
     ),
     "link": ({"tls": MISSING}, ["secret/links-east.west"], "older than the last rotation"),
     "untested": (
-        {"broker.version": "4.4", "broker.image": "rabbitmq:4.4"},
-        ["untested/4.4"],
-        "west: warren's plugin was tested with RabbitMQ 4.3, and never with 4.4",
+        {"broker.version": "4.5", "broker.image": "rabbitmq:4.5"},
+        ["series/east", "series/west", "untested/4.5"],
+        "west: warren's plugin was tested with RabbitMQ 4.3 and 4.4, and never with 4.5",
     ),
     "series": (
         {

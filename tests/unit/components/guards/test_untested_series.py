@@ -8,7 +8,7 @@ from warren.components.guards import RefusedError
 MEMBER = """failover=mq.Failover(
     primary="east", standby=["west"], peers={"west": {"host": "192.0.2.1", "cluster_name": "west"}}
 )"""
-ACCEPTED = 'accept_loss=["untested/4.4"]'
+ACCEPTED = 'accept_loss=["untested/4.5"]'
 
 
 def write_program(series, *arguments):
@@ -16,22 +16,22 @@ def write_program(series, *arguments):
     return f'cluster("east", on("east"), authority=mq.CertificateAuthority("ca"), {given})'
 
 
-ALONE, REPLICATED = write_program("4.4"), write_program("4.4", MEMBER)
-TRIED = write_program("4.4", MEMBER, ACCEPTED)
+ALONE, REPLICATED = write_program("4.5"), write_program("4.5", MEMBER)
+TRIED = write_program("4.5", MEMBER, ACCEPTED)
 
 
 def test_a_series_that_runs_without_the_plugin_is_refused_with_it():
     assert "never with" not in str(deploy(ALONE).warnings)
     update = Update(deploy(ALONE).outputs)
-    with pytest.raises(RefusedError, match=r"(?s)east: .* never with 4\.4.*untested/4\.4"):
+    with pytest.raises(RefusedError, match=r"(?s)east: .* never with 4\.5.*untested/4\.5"):
         update.run(REPLICATED)
     assert not [urn for urn in update.registered if ":StatefulSet::" in urn]
 
 
 def test_a_series_that_runs_with_the_plugin_only_warns():
-    assert "never with 4.4" in str(deploy(ALONE, TRIED, REPLICATED).warnings)
+    assert "never with 4.5" in str(deploy(ALONE, TRIED, REPLICATED).warnings)
 
 
 def test_accepting_one_series_does_not_accept_the_next():
-    with pytest.raises(RefusedError, match=r"never with 4\.5"):
-        deploy(ALONE, TRIED, write_program("4.5", MEMBER, ACCEPTED))
+    with pytest.raises(RefusedError, match=r"never with 4\.6"):
+        deploy(ALONE, TRIED, write_program("4.6", MEMBER, ACCEPTED))

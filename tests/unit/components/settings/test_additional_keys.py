@@ -56,8 +56,8 @@ def test_a_key_is_refused_where_it_is_certain_to_be_unknown(image: str, key: str
     ("image", "key"),
     [
         ("rabbitmq:4.1", "federation.shutdown.timeout"),  # 4.1.8 has it
-        ("rabbitmq:4.4", "net_tick_time"),
-        ("rabbitmq:4.3.99-management", "net_tick_time"),
+        ("rabbitmq:4.5", "net_tick_time"),
+        ("rabbitmq:4.4.99-management", "net_tick_time"),
     ],
 )
 def test_a_key_that_a_release_may_have_warns(image: str, key: str) -> None:

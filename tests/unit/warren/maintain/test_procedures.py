@@ -246,8 +246,8 @@ def test_an_upgrade_to_an_untested_series_is_refused_before_the_file_is_edited(
     stack: MaintainedStack,
 ) -> None:
     before = stack.file.read_text()
-    with pytest.raises(WarrenError, match=r"never with 4\.4"):
-        upgrade.plan_upgrade(stack, [], upgrade.UpgradeTarget.from_image("rabbitmq:4.4.0", None))
+    with pytest.raises(WarrenError, match=r"never with 4\.5"):
+        upgrade.plan_upgrade(stack, [], upgrade.UpgradeTarget.from_image("rabbitmq:4.5.0", None))
     assert stack.file.read_text() == before
 
 
