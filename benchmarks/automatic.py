@@ -10,14 +10,12 @@ import sys
 import time
 from typing import Any
 
-import yaml
-
 from benchmarks.cpu_usage import keeping_processors_busy
 from benchmarks.drills import add_drill_topology
-from benchmarks.generated_stacks import STACKS
 from benchmarks.leases import watching_leases
 from benchmarks.overload import ALARM_SECONDS, prepare_stack, raise_alarms
 from benchmarks.testbed import REGIONS, Testbed, describe_machine, empty_testbed
+from tests.support.series import read_dev_stack
 from warren.clients.stack.region import LiveRegion
 from warren.project.polling import poll
 
@@ -28,7 +26,7 @@ HOLD_DOWN_SECONDS = 10
 
 def make_stack() -> dict[str, Any]:
     """Returns `dev` with a witness and the default lease, and without monitoring."""
-    content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
+    content = read_dev_stack()
     config = content["config"]
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]
     config["warren:lab"] |= {"regions": list(VOTERS), "round_trip": f"{ROUND_TRIP_MS}ms"}

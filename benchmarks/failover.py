@@ -28,13 +28,14 @@ import yaml
 
 from benchmarks.application import run_example_client, watch_dns_record
 from benchmarks.drills import add_drill_topology
-from benchmarks.generated_stacks import ROOT, STACKS
+from benchmarks.generated_stacks import ROOT
 from benchmarks.leaders import transfer_leadership_expression
 from benchmarks.own_programs import measure_up_failover
 from benchmarks.pipeline import PipelineError, Repository, measure_workflow_failover
 from benchmarks.testbed import REGIONS, describe_machine
 from benchmarks.traffic import QUEUE, VHOST, Consumer, Publisher, drain_queue
 from examples.client.names import addresses
+from tests.support.series import read_dev_stack
 from warren.clients.kubernetes import Cluster
 from warren.clients.streams import exec_in_pod
 from warren.components.shared.stack_outputs import StackOutputs, parse_stack_outputs
@@ -85,7 +86,7 @@ class RegionPair:
         self.lab = Lab(directory / ".lab", print_progress)
         for name in ("__main__.py", "Pulumi.yaml"):
             shutil.copy(ROOT / name, directory)
-        content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
+        content = read_dev_stack()
         # Monitoring would use CPU time and distort the results.
         del content["config"]["warren:monitoring"], content["config"]["warren:lab"]["monitoring"]
         content["config"]["warren:broker"]["replicas"] = replicas

@@ -12,15 +12,14 @@ from dataclasses import replace
 from typing import Any
 
 import pika
-import yaml
 
 from benchmarks.client import VHOST, QueueReader
-from benchmarks.generated_stacks import STACKS
 from benchmarks.intervals import format_ratio
 from benchmarks.replication import PAIRS, SECONDS
 from benchmarks.testbed import BROKER_MEMORY, Testbed, describe_machine, empty_testbed
 from benchmarks.traffic import connection_parameters
 from examples.client.connection import Lost
+from tests.support.series import read_dev_stack
 
 REGIONS = ("east", "west", "asia")
 ROUND_TRIP_MS = 60
@@ -41,7 +40,7 @@ _PERSISTENT = pika.BasicProperties(delivery_mode=2)
 
 def make_stack() -> dict[str, Any]:
     """Returns the stack file: `dev` with one broker a region, and asia. Only links fill the queues."""
-    content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
+    content = read_dev_stack()
     config = content["config"]
     del config["warren:monitoring"], config["warren:naming"]
     config["warren:lab"] = {"regions": list(REGIONS)}

@@ -17,9 +17,9 @@ import pika
 import pika.exceptions
 import yaml
 
-from benchmarks.generated_stacks import STACKS
 from benchmarks.pipeline import CONFIRM_SECONDS, PipelineError
 from benchmarks.testbed import REGIONS
+from tests.support.series import read_dev_stack
 from warren.lab.api import Lab
 
 _PROGRAM = """
@@ -115,7 +115,7 @@ class OwnProject:
         }
 
     def create_stack(self, stack: str, regions: list[str]) -> None:
-        dev = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))["config"]
+        dev = read_dev_stack()["config"]
         self.finish(self.start(stack, "stack", "init"))
         self.configure(
             stack,

@@ -17,8 +17,9 @@ from typing import Any
 import yaml
 
 from benchmarks.application import run_example_client
-from benchmarks.generated_stacks import ROOT, STACKS
+from benchmarks.generated_stacks import ROOT
 from benchmarks.workflow_runner import GitHubEnvironment, Runner, WorkflowRun
+from tests.support.series import read_dev_stack
 from warren.lab.api import Lab
 
 ENVIRONMENTS: tuple[str, ...] = ("prod", "prod-read", "prod-preview", "prod-renew")
@@ -137,7 +138,7 @@ class Repository:
         """Fits the sample to the lab, which has images of its own and no KMS, and creates the stack."""
         file = self.project / "Pulumi.prod.yaml"
         config = yaml.safe_load(file.read_text("utf-8"))["config"]
-        dev = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))["config"]
+        dev = read_dev_stack()["config"]
         del config["warren:production"], config["warren:monitoring"]
         config |= {key: dev[key] for key in ("warren:domain", "warren:broker", "warren:naming")}
         config["warren:broker"]["replicas"] = 1

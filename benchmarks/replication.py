@@ -12,11 +12,8 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-import yaml
-
 from benchmarks import cpu_usage, publishing
 from benchmarks.client import VHOST
-from benchmarks.generated_stacks import STACKS
 from benchmarks.intervals import format_interval, format_ratio
 from benchmarks.testbed import (
     BROKER_MEMORY,
@@ -27,6 +24,7 @@ from benchmarks.testbed import (
     empty_testbed,
 )
 from benchmarks.traffic import EXCHANGE, QUEUE, Consumer, Publisher, drain_queue
+from tests.support.series import read_dev_stack
 
 QUEUES = {UNLINKED: f"{UNLINKED}.work", EXCHANGE: QUEUE}
 """By exchange: a queue that is left out of the replication, and one that is replicated."""
@@ -106,7 +104,7 @@ Await({BACKLOG}) - Began.
 
 def make_stack() -> dict[str, Any]:
     """Returns the stack file: `dev` with one queue that is left out."""
-    content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
+    content = read_dev_stack()
     config = content["config"]
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]
     config["warren:broker"]["storage"] = "4Gi"

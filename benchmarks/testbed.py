@@ -23,7 +23,8 @@ import yaml
 
 from benchmarks import client, cpu_usage
 from benchmarks.client import VHOST, LoadClient, QueueReader
-from benchmarks.generated_stacks import ROOT, STACKS
+from benchmarks.generated_stacks import ROOT
+from tests.support.series import read_dev_stack
 from warren.clients.kubernetes import Cluster
 from warren.clients.streams import exec_in_pod
 from warren.components.shared.stack_outputs import parse_stack_outputs
@@ -52,7 +53,7 @@ def build_stack_file(queues: int = 0) -> dict[str, Any]:
     Args:
         queues: the number of extra quorum queues, which stay empty.
     """
-    content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
+    content = read_dev_stack()
     config = content["config"]
     # Monitoring would use CPU time and distort the results.
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]

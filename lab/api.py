@@ -14,6 +14,7 @@ from typing import Any
 from warren.lab import (
     COMMAND,
     cgroups,
+    generic_archive,
     image_store,
     network,
     node_network,
@@ -24,12 +25,11 @@ from warren.lab import (
 from warren.lab.configuration import VOLUMES_SUFFIX, RegionPaths, merge_kubeconfigs
 from warren.lab.errors import LabError
 from warren.lab.identity import MAX_REGIONS, bridge_name, lab_identity
-from warren.lab.images import DEFAULT_RABBITMQ, RABBITMQ
+from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.kubernetes_release import check_series
 from warren.lab.limits import check_limits
 from warren.lab.monitoring import MONITORING
 from warren.lab.parts import Progress
-from warren.lab.previous_series import PREVIOUS_SERIES
 from warren.lab.private_files import write_private
 from warren.lab.region import LabRegion
 from warren.lab.restic import RESTIC
@@ -89,12 +89,12 @@ class Lab:
         Raises:
             LabError: what is missing or failed, and what to do.
         """
-        series = (*RABBITMQ, PREVIOUS_SERIES.tag)
-        unknown = [item for item in versions if item not in (*series, MONITORING, RESTIC.tag)]
+        unknown = [item for item in versions if item not in (*parts.SERIES, MONITORING, RESTIC.tag)]
         if unknown:
             raise LabError(
                 f"There is no image of RabbitMQ {unknown[0]}.",
-                f"Choose from {', '.join(series)}.",
+                f"Choose from {', '.join(parts.SERIES)}, or set {generic_archive.VARIABLE} to the path of "
+                "that series' generic archive.",
             )
         for name in regions:
             if not re.fullmatch(r"[a-z]([a-z0-9-]{0,18}[a-z0-9])?", name):

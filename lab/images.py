@@ -13,6 +13,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from warren.lab.generic_archive import find_archive
+
 PATH = "/usr/lib/rabbitmq/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
@@ -41,7 +43,14 @@ RABBITMQ = {
     # One with mirrored queues, to migrate from.
     "3.10": Distribution("3.10", "bookworm", oldest="3.10.8"),
 }
-DEFAULT_RABBITMQ = "4.3"
+DEBIAN_SERIES = "4.3"
+"""The newest series that Debian has."""
+
+ARCHIVE = find_archive()
+"""The distribution that the environment names. It is the image of its series, in the place of Debian's."""
+
+DEFAULT_RABBITMQ = ARCHIVE.series if ARCHIVE else DEBIAN_SERIES
+"""The series that tests and benchmarks run."""
 
 # The rabbitmq user as the official image has it, made before the package would choose another number.
 USER_HOOK = """#!/bin/sh

@@ -16,9 +16,18 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from warren.lab import conda_forge, kubernetes_release, locks, previous_series, tmpfs
+from warren.lab import (
+    conda_forge,
+    generic_archive,
+    kubernetes_release,
+    locks,
+    previous_series,
+    tmpfs,
+)
 from warren.lab.errors import LabError, last_log_line
 from warren.lab.images import (
+    ARCHIVE,
+    DEBIAN_SERIES,
     DEFAULT_RABBITMQ,
     RABBITMQ,
     USER_HOOK,
@@ -39,6 +48,9 @@ GIBIBYTE = 1 << 30
 
 # The linker strips debug information, so the compiler need not generate it.
 GO_FLAGS = ("-trimpath", "-gcflags=all=-dwarf=false")
+
+SERIES = tuple(dict.fromkeys((DEFAULT_RABBITMQ, *RABBITMQ, PREVIOUS_SERIES.tag)))
+"""The series of RabbitMQ of which there can be an image."""
 
 Progress = Callable[[str], None]
 
@@ -84,16 +96,10 @@ def build_parts(
     with concurrent.futures.ThreadPoolExecutor() as pool:
         binaries = pool.submit(_build_binaries, cache, progress)
         packaged = {
-            f"lab.local/rabbitmq:{version}": pool.submit(
-                build_rabbitmq_image, cache, RABBITMQ[version], progress
-            )
-            for version in versions
-            if version in RABBITMQ
+            f"lab.local/rabbitmq:{series}": pool.submit(build_series_image, cache, series, progress)
+            for series in versions
+            if series in SERIES
         }
-        if PREVIOUS_SERIES.tag in versions:
-            packaged[f"lab.local/rabbitmq:{PREVIOUS_SERIES.tag}"] = pool.submit(
-                _build_previous_series_image, cache, progress
-            )
         if MONITORING in versions:
             packaged[f"lab.local/{MONITORING}:1"] = pool.submit(
                 _build_debian_image, PACKAGES, HOOK, "Prometheus and Alertmanager", cache, progress
@@ -188,9 +194,8 @@ def build_rabbitmq_image(cache: Path, distribution: Distribution, progress: Prog
             if chosen.tag != distribution.tag:
                 accept_series(root, chosen.tag)
                 progress(
-                    f"NOTE: no suite of Debian has RabbitMQ {distribution.tag}, so {name} has {chosen.tag}, "
-                    "with which warren is not tested. The image check decides whether the plugin can run "
-                    "there"
+                    f"NOTE: no suite of Debian has RabbitMQ {distribution.tag}, so {name} has {chosen.tag}. "
+                    "The image check decides whether the plugin can run there"
                 )
             labels = {
                 "org.opencontainers.image.title": "RabbitMQ from Debian packages",
@@ -213,16 +218,22 @@ def build_rabbitmq_image(cache: Path, distribution: Distribution, progress: Prog
     )
 
 
-def _build_previous_series_image(cache: Path, progress: Progress) -> Path:
+def build_series_image(cache: Path, series: str, progress: Progress) -> Path:
+    """Returns the image of one of `SERIES`, and builds it if it is not cached."""
+    if ARCHIVE and series == ARCHIVE.series:
+        with ARCHIVE.file.open("rb") as content:
+            key = hashlib.file_digest(content, "sha256").hexdigest()
+        base = replace(RABBITMQ[DEBIAN_SERIES], tag=series, packages=generic_archive.PACKAGES)
+        unpack = ARCHIVE.unpack
+    elif series == PREVIOUS_SERIES.tag:
+        key = conda_forge.hash_packages([previous_series.PACKAGE])
+        base, unpack = PREVIOUS_SERIES, previous_series.unpack
+    else:
+        return build_rabbitmq_image(cache, RABBITMQ[series], progress)
+    script = f"{USER_HOOK}{generic_archive.INSTALL_SCRIPT}# {key}\n"
+    name = f"lab.local/rabbitmq:{series}"
     return _build_debian_image(
-        PREVIOUS_SERIES,
-        previous_series.INSTALL_HOOK,
-        f"RabbitMQ {PREVIOUS_SERIES.tag}",
-        cache,
-        progress,
-        f"lab.local/rabbitmq:{PREVIOUS_SERIES.tag}",
-        "rabbitmq-server",
-        [previous_series.PACKAGE],
+        base, script, f"RabbitMQ {series}", cache, progress, name, "rabbitmq-server", unpack
     )
 
 
@@ -234,12 +245,12 @@ def _build_debian_image(
     progress: Progress,
     name: str = "",
     command: str = "",
-    conda_packages: Sequence[conda_forge.Package] = (),
+    unpack: Callable[[Path], None] | None = None,
 ) -> Path:
     """Builds an image of Debian packages. By default it is named by its tag and runs the first package.
 
     Args:
-        conda_packages: packages that are unpacked beside the hook `script`, which installs them.
+        unpack: puts files into the directory of the hook `script`, which installs them.
     """
 
     def make(target: Path, log: Path) -> None:
@@ -247,8 +258,8 @@ def _build_debian_image(
             hook, root = Path(work) / "hook.sh", Path(work) / "root.tar"
             hook.write_text(script)
             hook.chmod(0o755)
-            if conda_packages:
-                conda_forge.unpack_packages(conda_packages, Path(work))
+            if unpack:
+                unpack(Path(work))
             build_root_file_system(distribution, hook, root, log, progress)
             versions = package_versions(root, distribution.packages)
             labels = {f"dev.warren.lab.{item}": version for item, version in versions.items()}
@@ -260,7 +271,7 @@ def _build_debian_image(
                 labels,
             )
 
-    key = image_key(distribution, script + conda_forge.hash_packages(conda_packages))
+    key = image_key(distribution, script)
     description = f"image of {title} from Debian packages (about a minute)"
     return (
         build_cached(cache, f"{distribution.tag}-{key}", make, progress, description) / "image.tar"

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from warren.lab.errors import LabError
-from warren.lab.images import DEFAULT_RABBITMQ, Distribution, fits
+from warren.lab.images import DEBIAN_SERIES, Distribution, fits
 
 SUITES = ("sid", "testing", "stable", "oldstable")
 
@@ -33,7 +33,7 @@ def choose_suite(wanted: Distribution, read_version: Callable[[str], str]) -> Di
             return replace(wanted, suite=suite)
     major, minor = wanted.tag.split(".")
     later = (f"{major}.{int(minor) + 1}", f"{int(major) + 1}.0")
-    for series in later if wanted.tag == DEFAULT_RABBITMQ else ():
+    for series in later if wanted.tag == DEBIAN_SERIES else ():
         for suite, version in found.items():
             if fits(
                 other := replace(wanted, tag=series, suite=suite, oldest=f"{series}.0"), version

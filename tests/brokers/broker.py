@@ -18,6 +18,7 @@ import pika
 
 from tests.brokers.image import build_command, compile_application, compile_plugin, unpack_image
 from tests.brokers.waiting import SECONDS, wait_until
+from warren.lab.images import DEFAULT_RABBITMQ
 
 HOST = "127.0.0.1"
 LISTENERS = {
@@ -76,7 +77,7 @@ def _list_descendants(pid: int) -> list[int]:
 
 
 class Broker:
-    """`release` is the commit whose plugin it runs from its next start on; None for the working tree's."""
+    """From its next start on, it runs RabbitMQ's `series`, and the plugin of the commit `release` if any."""
 
     def __init__(self, name: str, directory: Path, epmd: int, *, plain: bool, release: str | None):
         self.node, self.directory, self.release = f"{name}@localhost", directory, release
@@ -92,7 +93,7 @@ class Broker:
             "mqtt.durable_queue_type": "quorum",
             "quorum_queue.wal_max_size_bytes": str(32 * 2**20),
         }
-        self.has_watchdog = False
+        self.series, self.has_watchdog = DEFAULT_RABBITMQ, False
         self.environment: dict[str, str] = {}
         self._epmd, self._process = epmd, None
 
@@ -116,9 +117,8 @@ class Broker:
         cookie = self.directory / ".erlang.cookie"
         shutil.copy(self.directory.parent / "cookie", cookie)
         cookie.chmod(0o600)
-        stock = next(unpack_image().glob("usr/lib/rabbitmq/lib/*/plugins")).relative_to(
-            unpack_image()
-        )
+        root = unpack_image(self.series)
+        stock = next(root.glob("usr/lib/rabbitmq/lib/*/plugins")).relative_to(root)
         variables = {
             "NODENAME": self.node,
             "DIST_PORT": self.ports["distribution"],
@@ -132,9 +132,8 @@ class Broker:
         }
         environment = [f"RABBITMQ_{name}={value}" for name, value in variables.items()]
         environment += [f"{name}={value}" for name, value in self.environment.items()]
-        command = build_command(
-            self.directory, *environment, f"ERL_EPMD_PORT={self._epmd}", "rabbitmq-server"
-        )
+        environment.append(f"ERL_EPMD_PORT={self._epmd}")
+        command = build_command(self.directory, *environment, "rabbitmq-server", series=self.series)
         with (self.directory / "log").open("a") as log:
             self._process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=log, stderr=log

@@ -12,20 +12,20 @@ from pathlib import Path
 from warren.components.shared.erlang_archive import ARCHIVE_SUFFIX, pack_modules
 from warren.components.shared.kubernetes import pack_erlang_program
 from warren.lab import prerequisites
-from warren.lab.images import DEFAULT_RABBITMQ, PATH, RABBITMQ
-from warren.lab.parts import build_cached, build_rabbitmq_image, cache_root
+from warren.lab.images import DEFAULT_RABBITMQ, PATH
+from warren.lab.parts import build_cached, build_series_image, cache_root
 from warren.plan.comparison.versions import checkout
 
 ROOT = Path(__file__).parents[2]
 
 
 @functools.cache
-def unpack_image() -> Path:
+def unpack_image(series=DEFAULT_RABBITMQ) -> Path:
     cache = cache_root()
     cache.mkdir(parents=True, exist_ok=True)
     if shutil.which("mmdebstrap") is None:
         prerequisites.install_packages(["mmdebstrap"], cache, print)
-    image = build_rabbitmq_image(cache, RABBITMQ[DEFAULT_RABBITMQ], print)
+    image = build_series_image(cache, series, print)
 
     def unpack(target: Path, _log: Path) -> None:
         with tarfile.open(image) as archive:
@@ -39,12 +39,12 @@ def unpack_image() -> Path:
     )
 
 
-def build_command(directory: Path, *command: str) -> list[str]:
+def build_command(directory: Path, *command: str, series=DEFAULT_RABBITMQ) -> list[str]:
     """Returns a command that runs in the image with a directory as /mnt. All its processes end with it."""
     enter = 'mount --bind "$1" "$0/mnt"; mount -t proc proc "$0/proc"; shift; exec chroot "$0" "$@"'
     return [
         "unshare", "--mount", "--pid", "--kill-child", "sh", "-ec", enter,
-        str(unpack_image()), str(directory), "/usr/bin/env", "-i", "--chdir=/mnt",
+        str(unpack_image(series)), str(directory), "/usr/bin/env", "-i", "--chdir=/mnt",
         "HOME=/mnt", "LANG=C.UTF-8", f"PATH={PATH}", *command,
     ]  # fmt: skip
 

@@ -5,11 +5,12 @@ import subprocess
 
 from tests.brokers.image import build_command, compile_plugin, unpack_image
 from tests.brokers.waiting import SECONDS
+from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.suites import accept_series
 
-_CHECK = """
+_CHECK = f"""
 ERL_LIBS=$(echo /usr/lib/rabbitmq/lib/*/plugins):/mnt/plugins \
-erl -noshell -pa /mnt -s warren_replication_image check 4.3 -s erlang halt
+erl -noshell -pa /mnt -s warren_replication_image check {DEFAULT_RABBITMQ} -s erlang halt
 """
 
 # All functions are there, but each queue's record has one more field.

@@ -18,7 +18,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from warren.lab.images import DEFAULT_RABBITMQ, RABBITMQ, Distribution
+from warren.lab.images import DEBIAN_SERIES, RABBITMQ, Distribution
 from warren.lab.parts import build_root_file_system, cache_root
 
 PACKAGES = (
@@ -161,7 +161,7 @@ def unavailable_reason() -> str:
 
 def toolchain() -> Erlang:
     """The toolchain, made when it is missing (about a minute)."""
-    wanted = Distribution("erlang", RABBITMQ[DEFAULT_RABBITMQ].suite, oldest="", packages=PACKAGES)
+    wanted = Distribution("erlang", RABBITMQ[DEBIAN_SERIES].suite, oldest="", packages=PACKAGES)
     return _ensure_toolchain(wanted, PLT_MODULES)
 
 

@@ -27,6 +27,7 @@ from tests.lab import logs
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
 from tests.support.dev import config_without_monitoring, skip_deregistration
+from tests.support.series import fit_to_series
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef, make_reference
 from warren.components.shared.stack_outputs import parse_stack_outputs
@@ -69,7 +70,7 @@ def shared_project_directory() -> Path:
     for item in ROOT.iterdir():
         if item.name not in ("Pulumi.dev.yaml", ".git"):
             (directory / item.name).symlink_to(item)
-    config = {**config_without_monitoring(), "warren:accept_loss": UNDONE}
+    config = {**fit_to_series(config_without_monitoring()), "warren:accept_loss": UNDONE}
     config["warren:dr"]["exclude"] = [{"vhost": "shop"}]
     config["warren:topology"]["limits"] = {"links": {}}
     skip_deregistration(config)

@@ -22,6 +22,7 @@ from tests.lab.kube import messages_in, region_cluster, run_in_broker
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Lost
 from tests.lab.waiting import poll_until
 from tests.support.dev import config_without_monitoring, skip_deregistration
+from tests.support.series import fit_to_series
 from warren.clients import agent
 from warren.clients.stack.region import LiveRegion
 from warren.clients.streams import forward_port
@@ -42,7 +43,7 @@ class Roles(Estate):
         self.lab = Lab(directory / ".lab")
 
     def write_stack_file(self, primary: str, epoch: int, **dr: Any) -> None:
-        config = config_without_monitoring()
+        config = fit_to_series(config_without_monitoring())
         config["warren:broker"]["replicas"] = 1
         skip_deregistration(config)
         standby = [name for name in ("east", "west") if name != primary]

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import subprocess
 
+from tests.support.series import IMAGE
 from warren.lab.api import Lab
 from warren.lab.image_store import ctr_command
 
-BUILT, NEW = (f"lab.local/rabbitmq:{tag}" for tag in ("4.3", "4.3-next"))
+NEW = f"{IMAGE}-next"
 
 
-def tag_next_image(lab: Lab) -> None:
+def tag_next_image(lab: Lab, image: str = IMAGE) -> None:
     for region in lab.state().regions:
         socket = lab.region(region).paths.containerd_socket
-        subprocess.run(ctr_command(socket, "images", "tag", "--force", BUILT, NEW), check=True)
+        command = ctr_command(socket, "images", "tag", "--force", image, f"{image}-next")
+        subprocess.run(command, check=True)

@@ -20,6 +20,7 @@ from tests.lab.kube import delete_pod
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Lost
 from tests.support.dev import config_without_monitoring
 from tests.support.patience import PATIENCE
+from tests.support.series import fit_to_series
 from warren.components.shared.stack_outputs import parse_stack_outputs
 
 REGIONS = ("east", "west", "north")
@@ -50,7 +51,7 @@ class Links(Estate):
         self.result: dict[str, Any] = {}
 
     def up(self, links: list[dict[str, Any]]) -> None:
-        config = config_without_monitoring()
+        config = fit_to_series(config_without_monitoring())
         config["warren:lab"]["regions"] = list(REGIONS)
         config["warren:broker"]["replicas"] = 1
         config["warren:regions"]["north"] = {

@@ -13,6 +13,7 @@ import pytest
 import yaml
 
 from tests.support.dev import config_without_monitoring
+from tests.support.series import fit_to_series
 from warren.lab.api import Lab
 from warren.project.project import Project, read_project
 
@@ -90,4 +91,7 @@ def quiet(_text: str) -> None:
 
 def dev_settings() -> dict[str, Any]:
     """What Pulumi.dev.yaml says but of monitoring, by the names of its settings."""
-    return {key.partition(":")[2]: value for key, value in config_without_monitoring().items()}
+    return {
+        key.partition(":")[2]: value
+        for key, value in fit_to_series(config_without_monitoring()).items()
+    }

@@ -7,9 +7,10 @@ import functools
 
 import warren.components as mq
 from warren.components import coredns
+from warren.lab.images import DEFAULT_RABBITMQ
 
 BROKER = {
-    "image": "lab.local/rabbitmq:4.3",
+    "image": f"lab.local/rabbitmq:{DEFAULT_RABBITMQ}",
     "image_pull_policy": "Never",
     "replicas": 1,
     "storage": "1Gi",

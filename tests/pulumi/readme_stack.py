@@ -11,7 +11,7 @@ from tests.pulumi import checkpoints
 from tests.pulumi.conftest import REGIONS
 from tests.pulumi.team import Team
 from tests.support.pages import read_blocks
-from tests.support.paths import DEV_FILE
+from tests.support.series import read_dev_stack
 from warren.lab.api import Lab
 from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.monitoring import MONITORING
@@ -23,7 +23,7 @@ WAIT_FOR_HEALTH = ".venv/bin/warren status --stack shop --wait"
 def build_stack_file(kubeconfig: Path) -> str:
     """Returns the README's stack file with the lab's clusters, addresses, images and small brokers."""
     config = yaml.safe_load(read_blocks("README.md", "yaml")[0])["config"]
-    dev = yaml.safe_load(DEV_FILE.read_text("utf-8"))["config"]
+    dev = read_dev_stack()["config"]
     config["warren:broker"] |= dev["warren:broker"] | {"replicas": 1}
     config["warren:naming"] = dev["warren:naming"] | config["warren:naming"]
     for name, region in config["warren:regions"].items():

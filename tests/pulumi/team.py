@@ -21,6 +21,7 @@ from tests.pulumi import checkpoints
 from tests.pulumi.conftest import ROOT
 from tests.pulumi.failures import shorten_output
 from tests.support.dev import config_without_monitoring
+from tests.support.series import fit_to_series
 from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
 
@@ -90,7 +91,7 @@ class Team(Roles):
             "GITHUB_STEP_SUMMARY": str(base / "summary.md"),
         }
         self.create_venv()
-        config = config_without_monitoring()
+        config = fit_to_series(config_without_monitoring())
         del config["warren:lab"]
         config["warren:namespace"] = "warren-walk"
         for region in config["warren:regions"].values():

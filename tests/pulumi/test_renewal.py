@@ -23,9 +23,8 @@ from tests.lab.fenced import Roles
 from tests.lab.kube import region_cluster, run_in_broker
 from tests.lab.waiting import poll_until
 from tests.pulumi.aging import deploy_aged_certificates
-from tests.pulumi.conftest import ROOT, MakeProject, needs_pulumi, needs_root
+from tests.pulumi.conftest import ROOT, MakeProject, dev_settings, needs_pulumi, needs_root
 from tests.pulumi.failures import shorten_output
-from tests.support.dev import config_without_monitoring
 from tests.support.projects import server
 from warren.clients.stack.region import list_broker_pods
 from warren.components.shared.stack_outputs import parse_stack_outputs
@@ -177,7 +176,7 @@ def list_pods(stack: Stack) -> list[tuple[str, list[int]]]:
 def test_links_reconnect_with_certificates_that_were_renewed_minutes_before_their_end(
     make_project: MakeProject, lab: Lab
 ) -> None:
-    config = {key.partition(":")[2]: value for key, value in config_without_monitoring().items()}
+    config = dev_settings()
     del config["lab"], config["naming"]
     config["broker"]["replicas"] = 1
     for region in config["regions"].values():

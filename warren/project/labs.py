@@ -26,7 +26,7 @@ def ensure_lab(project: Project, progress: Progress) -> bool:
         return False
     from warren.lab.api import Lab
     from warren.lab.errors import LabError
-    from warren.lab.images import DEFAULT_RABBITMQ
+    from warren.lab.images import DEBIAN_SERIES
     from warren.lab.monitoring import MONITORING
     from warren.lab.restic import RESTIC
 
@@ -35,7 +35,7 @@ def ensure_lab(project: Project, progress: Progress) -> bool:
     try:
         changed = lab.up(
             [str(item) for item in settings.get("regions", [])],
-            [*(str(item) for item in settings.get("rabbitmq") or [DEFAULT_RABBITMQ]), *more],
+            [*(str(item) for item in settings.get("rabbitmq") or [DEBIAN_SERIES]), *more],
         )
         if trip := settings.get("round_trip"):
             _set_round_trip(lab, [str(item) for item in settings["regions"]], str(trip))

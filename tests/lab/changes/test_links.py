@@ -21,6 +21,7 @@ from tests.lab.releases.commands import read_outputs, warren
 from tests.lab.waiting import poll_until
 from tests.releases import BASELINE, COMMITS
 from tests.support.dev import config_without_monitoring
+from tests.support.series import fit_to_series
 from warren.clients.objects import ObjectRef
 from warren.clients.stack.region import LiveRegion, api_path
 from warren.lab.api import Lab
@@ -42,7 +43,7 @@ class Linked(Estate):
         self.directory, self.lab = directory, Lab(directory / ".lab")
 
     def deploy(self, stack: Stack, *options: str, code: Path = ROOT) -> str:
-        config = config_without_monitoring()
+        config = fit_to_series(config_without_monitoring())
         del config["warren:naming"]
         config["warren:broker"]["replicas"] = 1
         regions = config["warren:regions"]

@@ -25,6 +25,7 @@ from tests.support.paths import DEV_FILE
 from warren.clients.kubernetes import METADATA_ONLY
 from warren.clients.objects import ObjectRef
 from warren.lab.api import Lab
+from warren.lab.images import DEFAULT_RABBITMQ
 
 pytestmark = pytest.mark.lab
 
@@ -59,7 +60,7 @@ def test_status_json_has_regions_roles_and_links(estate: Estate) -> None:
         assert region["reachable"] is True
         assert region["role"] == role
         assert region["nodes_ready"] == region["nodes_wanted"] == 3
-        assert region["version"].startswith("4.3.")
+        assert region["version"].startswith(f"{DEFAULT_RABBITMQ}.")
         assert region["amqps"].startswith("amqps://")
         assert region["management"].startswith("https://")
     link = find_federation_link(found)

@@ -6,6 +6,7 @@ import pika
 
 from tests.lab.messaging import Lost
 from tests.lab.waiting import poll_until
+from tests.support.series import IMAGE
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import make_reference
 
@@ -39,7 +40,7 @@ class Partner:
         }
         container = {
             "name": "rabbitmq",
-            "image": "lab.local/rabbitmq:4.3",
+            "image": IMAGE,
             "imagePullPolicy": "Never",
             "command": ["bash", "-c", "ulimit -n 4096; exec rabbitmq-server"],
             "env": [{"name": key, "value": value} for key, value in variables.items()],

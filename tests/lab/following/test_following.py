@@ -15,6 +15,7 @@ from tests.lab.messaging import VHOST, Lost
 from tests.lab.replication.estate import USER, Replicated, consume_all
 from tests.lab.waiting import poll_until
 from warren.components.settings.models.topology.permissions import ALL_BUT_LINK_OBJECTS
+from warren.lab.images import DEFAULT_RABBITMQ
 from warren.recover.detection.voters import parse_voter
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
@@ -32,7 +33,7 @@ BACKLOG = "federation: orders -> warren-roles-asia"
 
 class Linked(Replicated):
     def adapt(self, config):
-        self.lab.up(list(REGIONS), ["4.3"])
+        self.lab.up(list(REGIONS), [DEFAULT_RABBITMQ])
         self.partner = Partner(self.lab, self.directory)
         self.partner.declare_queue("parcels")
         del config["warren:naming"]

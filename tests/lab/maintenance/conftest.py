@@ -11,8 +11,12 @@ from tests.lab.conftest import ROOT, warren
 from tests.lab.dev_stack import EMBEDDED
 from tests.lab.maintenance.site import Site
 from warren.lab.api import Lab
+from warren.lab.images import DEBIAN_SERIES, DEFAULT_RABBITMQ
 
-STACK = Path(__file__).with_name("stack.yaml").read_text()
+DEBIAN_STACK = Path(__file__).with_name("stack.yaml").read_text()
+STACK = DEBIAN_STACK.replace(f"rabbitmq:{DEBIAN_SERIES}", f"rabbitmq:{DEFAULT_RABBITMQ}").replace(
+    "[east, west] }", f"[east, west], rabbitmq: ['{DEFAULT_RABBITMQ}'] }}"
+)
 
 
 @pytest.fixture(scope="module")

@@ -22,6 +22,7 @@ from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Stream
 from tests.lab.migration.old_cluster import PARKED, PARTNER, PASSWORD, OldCluster
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
+from warren.lab.images import DEFAULT_RABBITMQ
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
@@ -78,7 +79,7 @@ def stack(tmp_path_factory, refusals_are_expected):
     found = Moving(directory)
     with pytest.MonkeyPatch.context() as patch, contextlib.ExitStack() as end:
         end.callback(found.lab.down)
-        found.lab.up(["east", "west"], ["4.3", "3.10"])
+        found.lab.up(["east", "west"], [DEFAULT_RABBITMQ, "3.10"])
         old = found.old = OldCluster(found.lab, directory)
         patch.setenv("WARREN_IMPORT_PASSWORD", PASSWORD)
         patch.setenv("KUBECONFIG", str(found.lab.kubeconfig))

@@ -41,6 +41,7 @@ from warren.clients.stack.region import LiveRegion
 from warren.clients.streams import exec_in_pod
 from warren.components.prometheus.cardinality import _CLIENT_QUEUE, MAX_CLIENT_QUEUES
 from warren.components.prometheus.dashboards import list_dashboards
+from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.monitoring import MONITORING
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab, pytest.mark.soak]
@@ -146,7 +147,7 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Watched]:
         (directory / name).symlink_to(ROOT / name)
     estate = Watched(directory)
     try:
-        estate.lab.up(["east", "west"], ["4.3", MONITORING])
+        estate.lab.up(["east", "west"], [DEFAULT_RABBITMQ, MONITORING])
         estate.hook = Hook(estate.lab)
         estate.up("east", 1)
         yield estate

@@ -13,6 +13,7 @@ import pytest
 from tests.lab.conftest import ROOT, warren
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
+from tests.support.series import IMAGE
 from warren.lab.api import Lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
@@ -39,7 +40,7 @@ def test_init_and_up_deploy_a_working_stack_on_two_clusters(clusters: None, tmp_
         assert done.returncode == 0, done.stdout + done.stderr[-3000:]
         return done.stdout
 
-    run("init", "--image", "lab.local/rabbitmq:4.3")
+    run("init", "--image", IMAGE)
     written = (project / "Pulumi.dev.yaml").read_text("utf-8")
     assert "type: NodePort" in written
     assert "warren:lab" not in written

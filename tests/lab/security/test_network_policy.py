@@ -13,12 +13,12 @@ import pytest
 from tests.lab.conftest import ROOT
 from tests.lab.kube import region_cluster, stateful_set_ref
 from tests.lab.messaging import Estate
+from tests.support.series import IMAGE
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef, make_reference
 
 pytestmark = pytest.mark.lab
 
-IMAGE = "lab.local/rabbitmq:4.3"
 PORTS = (4369, 5671, 5672, 15671, 15681, 15682, 15691, 25672)
 
 

@@ -12,6 +12,7 @@ from tests.lab.replication.estate import EVERYTHING, USER, Replicated
 from tests.lab.waiting import poll_until
 from tests.lab.watching import Hook, monitoring_settings, query_series
 from warren.components.prometheus.dashboards import list_dashboards
+from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.monitoring import MONITORING
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
@@ -22,7 +23,7 @@ SETTING = {"queues": [{"vhost": VHOST, "queues": "^payments"}], "without_standby
 class Watched(Replicated):
     def __init__(self, directory):
         super().__init__(directory)
-        self.lab.up(["east", "west"], ["4.3", MONITORING])
+        self.lab.up(["east", "west"], [DEFAULT_RABBITMQ, MONITORING])
         self.hook = Hook(self.lab)
 
     def adapt(self, config):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.lab.images import BUILT, NEW, tag_next_image
-from tests.lab.maintenance.conftest import STACK
+from tests.lab.images import tag_next_image
+from tests.lab.maintenance.conftest import DEBIAN_STACK
 from tests.lab.maintenance.site import THREE, Site
 from tests.lab.maintenance.traffic import lossless_traffic
 from tests.lab.waiting import poll_until
@@ -18,13 +18,13 @@ pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expecte
 SERIES = PREVIOUS_SERIES.tag
 """The series to upgrade from."""
 
-OLD = f"lab.local/rabbitmq:{SERIES}"
+OLD, BUILT, NEW = (f"lab.local/rabbitmq:{tag}" for tag in (SERIES, "4.3", "4.3-next"))
 
 
 @pytest.fixture(scope="module")
 def stack_text() -> str:
     # The older series can't replicate queues.
-    plain = STACK.replace("shape: active-passive\n    replicate: queues", "shape: none")
+    plain = DEBIAN_STACK.replace("shape: active-passive\n    replicate: queues", "shape: none")
     return plain.replace(BUILT, f'{OLD}\n    version: "{SERIES}"').replace(
         "[east, west] }", f"[east, west], rabbitmq: ['{SERIES}', '4.3'] }}"
     )
@@ -33,7 +33,7 @@ def stack_text() -> str:
 def test_an_upgrade_is_refused_with_an_alarm_and_then_goes_standby_first(
     site: Site, figures: list[str]
 ) -> None:
-    tag_next_image(Lab(site.directory / ".lab"))
+    tag_next_image(Lab(site.directory / ".lab"), BUILT)
     east, text = site.east, site.file.read_text()
     east.run_command("rabbitmq-1", "rabbitmqctl", "set_disk_free_limit", "1000000GB")
     try:

@@ -39,7 +39,7 @@ def test_the_tested_series_is_taken_from_another_suite(build_image):
 
 def test_the_next_series_is_taken_and_reported_if_no_suite_has_the_tested_one(build_image):
     said, image = build_image(sid="4.5.0-1", testing="4.4.2-1", stable="4.0.5-6")
-    assert "has 4.4, with which warren is not tested" in said
+    assert "lab.local/rabbitmq:4.3 has 4.4" in said
     assert b"Version: 4.4.2-1" in image
     assert b"etc/warren-untested-4.4" in image
 
