@@ -96,7 +96,7 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("intake", "messages", "orphans", "session")),
     *(f"warren_replication_{name}" for name in ("claims", "dead_letters", "enqueue", "restore")),
     *(f"warren_replication_{name}" for name in ("discards", "inheritance", "rings", "tracer")),
-    *(f"warren_replication_{name}" for name in ("stuck_members", "superseded")),
+    *(f"warren_replication_{name}" for name in ("rekeying", "stuck_members", "superseded")),
     *(f"warren_replication_{name}" for name in ("methods", "priorities", "routes", "usage")),
     *(f"warren_replication_{name}" for name in ("permissions", "renewals", "timeouts")),
     *(f"warren_replication_{name}" for name in ("barriers", "confirms", "publishers")),

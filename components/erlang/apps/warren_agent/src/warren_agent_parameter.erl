@@ -1,13 +1,27 @@
 %% Reads and writes RabbitMQ's global parameters, which it keeps in its metadata store, by Raft.
+%%
+%% A parameter's key is an atom in RabbitMQ 4.3. Once the feature flag of 4.4 is on, a new parameter has a
+%% binary, and an old one either.
 -module(warren_agent_parameter).
 
 -export([read/2, write/3, read_latest/2, swap/4, decode_json/1]).
 
 -type broker() :: warren_agent_broker:broker().
+-type key() :: atom() | binary().
+
+-define(FLAG, 'rabbitmq_4.4.0').
 
 %% Returns a value as the broker beside this agent has it, or not_found.
 -spec read(broker(), atom()) -> warren_agent_broker:answer(term()).
-read(Broker, Name) -> warren_agent_broker:call(Broker, rabbit_runtime_parameters, value_global, [Name]).
+read(Broker, Name) ->
+    maybe
+        {ok, not_found} ?= read_key(Broker, Name),
+        {ok, <<Key/binary>>} ?= choose_new_key(Broker, Name),
+        read_key(Broker, Key)
+    else
+        {ok, Name} -> {ok, not_found};
+        Answer -> Answer
+    end.
 
 -spec write(broker(), atom(), term()) -> ok | {error, term()}.
 write(Broker, Name, Value) ->
@@ -22,12 +36,15 @@ write(Broker, Name, Value) ->
 -spec read_latest(broker(), atom()) -> warren_agent_broker:answer(term()).
 read_latest(Broker, Name) ->
     maybe
-        {ok, Path} ?= find_path(Broker, Name),
-        {ok, {ok, {runtime_parameters, Name, Value}}} ?=
-            warren_agent_broker:call(Broker, rabbit_khepri, get, [Path, #{favor => consistency}]),
-        {ok, Value}
+        {ok, Pattern} ?= find_path(Broker, {if_any, [Name, atom_to_binary(Name)]}),
+        {ok, {ok, Found}} ?=
+            warren_agent_broker:call(Broker, rabbit_khepri, get_many, [Pattern, #{favor => consistency}]),
+        %% While a parameter has both keys, the binary is the newer one, and sorts last.
+        case lists:sort(maps:values(Found)) of
+            [] -> {ok, not_found};
+            Records -> {ok, element(3, lists:last(Records))}
+        end
     else
-        {ok, {error, {khepri, node_not_found, _}}} -> {ok, not_found};
         {ok, Other} -> {error, Other};
         {error, Reason} -> {error, Reason}
     end.
@@ -35,14 +52,15 @@ read_latest(Broker, Name) ->
 %% Replaces the value that was read. Fails if it has changed since.
 -spec swap(broker(), atom(), Old :: term(), New :: term()) -> ok | {error, term()}.
 swap(Broker, Name, Old, New) ->
-    Record = {runtime_parameters, Name, New},
     maybe
-        {ok, Path} ?= find_path(Broker, Name),
+        {ok, Key} ?= find_key(Broker, Name),
+        Record = {runtime_parameters, Key, New},
+        {ok, Path} ?= find_path(Broker, Key),
         {ok, Store} ?= warren_agent_broker:call(Broker, rabbit_khepri, get_store_id, []),
         Answer = case Old of
                      not_found -> warren_agent_broker:call(Broker, khepri, create, [Store, Path, Record]);
                      _ -> warren_agent_broker:call(Broker, khepri, compare_and_swap,
-                                                   [Store, Path, {runtime_parameters, Name, Old}, Record])
+                                                   [Store, Path, {runtime_parameters, Key, Old}, Record])
                  end,
         warren_agent_broker:expect(ok, Answer)
     end.
@@ -52,6 +70,25 @@ swap(Broker, Name, Old, New) ->
 decode_json(Text) when is_binary(Text) -> try json:decode(Text) catch error:Reason -> {invalid, Reason} end;
 decode_json(Other) -> {invalid, Other}.
 
--spec find_path(broker(), atom()) -> warren_agent_broker:answer(term()).
-find_path(Broker, Name) ->
-    warren_agent_broker:call(Broker, rabbit_db_rtparams, khepri_global_rp_path, [Name]).
+-spec read_key(broker(), key()) -> warren_agent_broker:answer(term()).
+read_key(Broker, Key) -> warren_agent_broker:call(Broker, rabbit_runtime_parameters, value_global, [Key]).
+
+%% Returns the key that a parameter has, or would get.
+-spec find_key(broker(), atom()) -> warren_agent_broker:answer(key()).
+find_key(Broker, Name) ->
+    case read_key(Broker, Name) of
+        {ok, not_found} -> choose_new_key(Broker, Name);
+        {ok, _} -> {ok, Name};
+        Error -> Error
+    end.
+
+-spec choose_new_key(broker(), atom()) -> warren_agent_broker:answer(key()).
+choose_new_key(Broker, Name) ->
+    case warren_agent_broker:call(Broker, rabbit_feature_flags, is_enabled, [?FLAG, non_blocking]) of
+        {ok, false} -> {ok, Name};
+        {ok, _} -> {ok, atom_to_binary(Name)};
+        Error -> Error
+    end.
+
+-spec find_path(broker(), key() | {if_any, [key()]}) -> warren_agent_broker:answer(term()).
+find_path(Broker, Key) -> warren_agent_broker:call(Broker, rabbit_db_rtparams, khepri_global_rp_path, [Key]).

@@ -6,9 +6,7 @@ page(Kept, Wanted) -> page(Kept, Wanted, <<"warren_backup_timestamp_seconds">>).
 
 page(Kept, Wanted, Metric) ->
     warren_agent_fake:agent(east, #{backup => Wanted}),
-    Broker =
-        warren_agent_fake:broker(#{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
-                                   {rabbit_khepri, get} => fun([warren_backed_up, _]) -> Kept end}),
+    Broker = warren_agent_fake:broker(#{parameters => fun(warren_backed_up) -> Kept end}),
     warren_agent_cache:put({measured, warren_agent_backups},
                            warren_agent_backups:measure(warren_agent_fake:context(Broker))),
     Page = iolist_to_binary(warren_agent_metrics:render(warren_agent_report:collect(n, 100_000))),
@@ -17,13 +15,13 @@ page(Kept, Wanted, Metric) ->
 
 the_last_gap_is_a_metric_test_() ->
     [?_assertEqual([Expected],
-                   page({ok, {runtime_parameters, warren_backed_up, [{<<"time">>, 9} | Gap]}}, true,
+                   page({runtime_parameters, warren_backed_up, [{<<"time">>, 9} | Gap]}, true,
                         <<"warren_backup_gap_timestamp_seconds">>))
      || {Expected, Gap} <- [{<<"7">>, [{<<"gap">>, 7}]}, {<<"0">>, []}]].
 
 last_backup_time_is_a_metric_test_() ->
-    Kept = {ok, {runtime_parameters, warren_backed_up, [{<<"time">>, 1_795_578_920}]}},
+    Kept = {runtime_parameters, warren_backed_up, [{<<"time">>, 1_795_578_920}]},
     [?_assertEqual(Expected, page(Answer, Wanted))
      || {Expected, Answer, Wanted} <-
-            [{[<<"1795578920">>], Kept, true}, {[<<"0">>], {error, {khepri, node_not_found, #{}}}, true},
+            [{[<<"1795578920">>], Kept, true}, {[<<"0">>], none, true},
              {[], {error, timeout}, true}, {[], Kept, false}]].

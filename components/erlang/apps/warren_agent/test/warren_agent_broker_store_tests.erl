@@ -2,21 +2,17 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
--define(PATH, [rabbitmq, global, parameter]).
 -define(LIMITS, (#{<<"max-connections">> => 10, <<"max-channels">> => 20})).
 
-broker(Answers) ->
-    warren_agent_fake:broker(maps:merge(#{{rabbit_db_rtparams, khepri_global_rp_path} => ?PATH,
-                                          {rabbit_khepri, get_store_id} => store}, Answers)).
+broker(Answers) -> warren_agent_fake:broker(maps:merge(#{parameters => fun(_) -> none end}, Answers)).
 
 %% The store of the leader, which has this answer.
-store(Answer) ->
-    broker(#{{rabbit_khepri, get} => fun([?PATH, #{favor := consistency}]) -> Answer end}).
+store(Answer) -> broker(#{parameters => fun(_) -> Answer end}).
 
 %% As RabbitMQ keeps a JSON object.
-holds(Name, Object) -> store({ok, {runtime_parameters, Name, maps:to_list(Object)}}).
+holds(Name, Object) -> store({runtime_parameters, Name, maps:to_list(Object)}).
 
-missing() -> store({error, {khepri, node_not_found, #{}}}).
+missing() -> store(none).
 
 %% As `warren failover` writes it, for both shapes.
 role_test_() ->
@@ -27,14 +23,15 @@ role_test_() ->
      ?_assertEqual({ok, none}, Role(missing()))]
         %% What can't be read may be there.
         ++ [?_assertMatch({error, _}, Role(Broker))
-            || Broker <- [store({error, timeout}), broker(#{}), holds(warren_role, #{<<"what">> => 1})]].
+            || Broker <- [store({error, timeout}), warren_agent_fake:broker(#{}),
+                          holds(warren_role, #{<<"what">> => 1})]].
 
 a_role_is_raised_from_the_one_that_was_read_test() ->
     Old = {runtime_parameters, warren_role, [{<<"epoch">>, 1}, {<<"primary">>, <<"east">>}]},
     New = {runtime_parameters, warren_role, [{<<"epoch">>, 2}, {<<"primary">>, <<"west">>}]},
-    Swapping = broker(#{{khepri, compare_and_swap} => fun([store, ?PATH, O, N]) when O =:= Old,
+    Swapping = broker(#{{khepri, compare_and_swap} => fun([store, warren_role, O, N]) when O =:= Old,
                         N =:= New -> ok end,
-                        {khepri, create} => fun([store, ?PATH, N]) when N =:= New -> ok end}),
+                        {khepri, create} => fun([store, warren_role, N]) when N =:= New -> ok end}),
     ?assertEqual(ok, warren_agent_broker_store:raise_role(Swapping, {1, <<"east">>}, {2, <<"west">>})),
     ?assertEqual(ok, warren_agent_broker_store:raise_role(Swapping, none, {2, <<"west">>})),
     Changed = broker(#{{khepri, compare_and_swap} => {error, {khepri, mismatching_node, #{}}}}),

@@ -13,14 +13,11 @@ put(Table, Key, Value) -> true = ets:insert(Table, {Key, Value}), ok.
 %% A cluster of one broker, with a table of what it holds.
 broker(Table) ->
     warren_agent_fake:broker(
-      #{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
-        {rabbit_khepri, get_store_id} => store, {warren_replication, fence_users} => [],
-        {rabbit_runtime_parameters, value_global} => not_found,
-        {rabbit_khepri, get} => fun([Name, _]) ->
-                                        case held(Table, Name) of
-                                            none -> {error, {khepri, node_not_found, #{}}};
-                                            Value -> {ok, {runtime_parameters, Name, Value}}
-                                        end end,
+      #{{warren_replication, fence_users} => [],
+        parameters => fun(Name) -> case held(Table, Name) of
+                                       none -> none;
+                                       Value -> {runtime_parameters, Name, Value}
+                                   end end,
         {khepri, create} => fun([_, Name, {_, _, Value}]) -> put(Table, Name, Value) end,
         {khepri, compare_and_swap} => fun([_, Name, _, {_, _, Value}]) -> put(Table, Name, Value) end,
         {erpc, multicall} => fun([[Node], erlang, whereis, _, _]) when is_atom(Node) -> [{ok, life}];

@@ -5,7 +5,7 @@
 a_value_that_has_changed_is_not_replaced_test() ->
     Broker =
         warren_agent_fake:broker(
-          #{{rabbit_db_rtparams, khepri_global_rp_path} => path, {rabbit_khepri, get_store_id} => store,
+          #{parameters => fun(Name) -> {runtime_parameters, Name, stored} end,
             {khepri, create} => {error, exists},
             {khepri, compare_and_swap} => fun([_, _, {_, _, stored}, _]) -> ok; (_) -> {error, differs} end}),
     ?assertEqual([ok, error, error],
@@ -13,3 +13,21 @@ a_value_that_has_changed_is_not_replaced_test() ->
                       ok -> ok;
                       {error, _} -> error
                   end || Old <- [stored, other, not_found]]).
+
+%% A broker of 4.4 with its feature flag on.
+broker_with(Values) ->
+    Records = #{Key => {runtime_parameters, Key, Value} || Key := Value <- Values},
+    warren_agent_fake:broker(
+      #{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Key]) -> Key end,
+        {rabbit_feature_flags, is_enabled} => true, {rabbit_khepri, get_store_id} => store,
+        {rabbit_runtime_parameters, value_global} => fun([Key]) -> maps:get(Key, Values, not_found) end,
+        {rabbit_khepri, get_many} => fun([{if_any, Keys}, _]) -> {ok, maps:with(Keys, Records)} end,
+        {khepri, compare_and_swap} => fun([_, Key, Old, {_, Key, _}]) when Old =:= map_get(Key, Records) -> ok
+                                      end}).
+
+a_parameter_is_found_and_replaced_under_either_key_test_() ->
+    [?_assertEqual([{ok, old}, {ok, old}, ok],
+                   [warren_agent_parameter:read(Broker, name),
+                    warren_agent_parameter:read_latest(Broker, name),
+                    warren_agent_parameter:swap(Broker, name, old, new)])
+     || Key <- [name, <<"name">>], Broker <- [broker_with(#{Key => old})]].

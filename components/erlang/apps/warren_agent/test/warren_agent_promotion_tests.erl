@@ -36,14 +36,11 @@ tick(State, Set) -> warren_agent_promotion:tick(State, warren_agent_fake:context
 
 broker(Set) ->
     warren_agent_fake:broker(
-      #{{rabbit_runtime_parameters, value_global} => fun([Name]) -> parameter(Name) end,
-        {rabbit_runtime_parameters, set_global} => Set,
-        {rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
-        {rabbit_khepri, get} => fun([Name, _]) ->
-                                        case parameter(Name) of
-                                            not_found -> {error, {khepri, node_not_found, #{}}};
-                                            Value -> {ok, {runtime_parameters, Name, Value}}
-                                        end end}).
+      #{{rabbit_runtime_parameters, set_global} => Set,
+        parameters => fun(Name) -> case parameter(Name) of
+                                       not_found -> none;
+                                       Value -> {runtime_parameters, Name, Value}
+                                   end end}).
 
 promotions() ->
     {ok, #{promotions := Promotions}} = warren_agent_journal:decode(parameter(warren_promotions)),

@@ -50,13 +50,7 @@ a_region_can_not_speak_for_another_one_test() ->
 
 an_observer_stores_the_highest_role_and_answers_with_it_test() ->
     Broker = warren_agent_fake:amqp(
-               #{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
-                 {rabbit_khepri, get_store_id} => store,
-                 {rabbit_khepri, get} => fun([Name, _]) ->
-                                                 case get(Name) of
-                                                     undefined -> {error, {khepri, node_not_found, #{}}};
-                                                     Record -> {ok, Record}
-                                                 end end,
+               #{parameters => fun(Name) -> case get(Name) of undefined -> none; Record -> Record end end,
                  {khepri, create} => fun([_, Name, Record]) -> put(Name, Record), ok end}),
     erase(warren_role),
     Queues = [{out, <<"/">>, <<"warren.role.to.west">>}, {in, <<"/">>, <<"warren.role.from.west">>}],

@@ -8,9 +8,7 @@ take_turn(Fence, Answer) ->
     warren_agent_fake:agent(west, #{fence => maps:merge(Base, Fence)}),
     warren_agent_cache:put(fence, #{role => {1, <<"east">>}, open => false}),
     Context = warren_agent_fake:context(warren_agent_fake:broker(
-        #{{rabbit_db_rtparams, khepri_global_rp_path} => path, {rabbit_khepri, get_store_id} => store,
-          {rabbit_khepri, get} => {error, {khepri, node_not_found, #{}}}, {khepri, create} => Answer,
-          {rabbit_runtime_parameters, value_global} => not_found})),
+        #{parameters => fun(_) -> none end, {khepri, create} => Answer})),
     warren_agent_voter:tick(warren_agent_voter:start(Context), Context).
 
 automatic() ->

@@ -22,7 +22,7 @@
 %% Times are monotonic, in milliseconds.
 -record(state, {table :: warren_broker_retained_table:table(), peers = #{} :: #{node() => #peer{}},
                 waiting = #{} :: #{pid() => []}, standing = {closed, 0} :: standing(),
-                parameters = [] :: list(), ticks = 0 :: non_neg_integer()}).
+                parameters = none :: none | list(), ticks = 0 :: non_neg_integer()}).
 
 -define(TABLE, warren_broker_retained_table).
 %% Milliseconds. A subscriber waits 30 s for its retainer, and one retainer serves all of a vhost's.
@@ -180,7 +180,8 @@ store_rows(Rows, Origin, #state{table = Table, waiting = Waiting} = State) ->
 
 -spec refresh_standing(#state{}) -> #state{}.
 refresh_standing(#state{parameters = Known, standing = {_, Served}} = State) ->
-    case [rabbit_runtime_parameters:value_global(Name) || Name <- [warren_role, warren_replication]] of
+    case [erpc:call(node(), warren_replication_series, read_global, [Name])
+          || erlang:module_loaded(warren_replication_series), Name <- [warren_role, warren_replication]] of
         Known -> State;
         Parameters ->
             Standing = case find_serving_epoch() of none -> {closed, Served}; Epoch -> {serving, Epoch} end,

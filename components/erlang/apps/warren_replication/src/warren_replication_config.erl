@@ -29,7 +29,7 @@
 read() ->
     case decode(read_text()) of
         none -> none;
-        Config -> add_linked(rabbit_runtime_parameters:value_global(warren_linked), Config)
+        Config -> add_linked(warren_replication_series:read_global(warren_linked), Config)
     end.
 
 %% Each entry is a JSON text with a vhost and a pattern. Pure.
@@ -42,13 +42,13 @@ add_linked(Entries, #{linked := Linked} = Config) ->
 %% `warren_converting` is no part of the configuration, whose change restarts the replication.
 -spec is_converting(binary(), config()) -> boolean().
 is_converting(Vhost, #{converting := Vhosts}) ->
-    case rabbit_runtime_parameters:value_global(warren_converting) of
+    case warren_replication_series:read_global(warren_converting) of
         [_ | _] = Added -> lists:member(Vhost, Added ++ Vhosts);
         _ -> lists:member(Vhost, Vhosts)
     end.
 
 -spec read_text() -> not_found | binary().
-read_text() -> rabbit_runtime_parameters:value_global(warren_replication).
+read_text() -> warren_replication_series:read_global(warren_replication).
 
 -spec decode(not_found | binary()) -> none | config().
 decode(not_found) -> none;

@@ -54,6 +54,7 @@ list_workers(#{peers := Peers} = Config, true) ->
                                   {expiry, warren_replication_expiry}, {opening, warren_replication_opening},
                                   {mismatches, warren_replication_mismatches},
                                   {retention, warren_replication_retention},
+                                  {rekeying, warren_replication_rekeying},
                                   {stuck_members, warren_replication_stuck_members},
                                   {links, warren_replication_primary_links}]]
         ++ [{{Kind, Peer}, {Module, run, [Peer, Config]}}

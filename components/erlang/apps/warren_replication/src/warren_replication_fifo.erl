@@ -65,9 +65,8 @@
 %% Bytes that a message of unknown size counts as, so that it is read in a batch of its own.
 -define(UNKNOWN_SIZE, 131_072).
 
-%% RabbitMQ's private layouts, in this version of rabbit_fifo. Not every image has the header files. Only the
-%% last section of this module uses them, and warren_replication_layouts lists them for the image check.
--define(KNOWN_VERSION, 8).
+%% RabbitMQ's private layouts. Not every image has the header files. Only the last section of this module uses
+%% them, and warren_replication_layouts lists them for the image check.
 %% Positions of fields in #rabbit_fifo{}, #consumer{} and #delayed{}.
 -define(STATE_MESSAGES, 3).
 -define(STATE_RETURNS, 5).
@@ -143,11 +142,17 @@ read_usage(#{machine_version := Version}, State) ->
 
 %%% The steps of an inspection
 
-%% A state of another version is read like the known one, if the result agrees with the queue's own overview.
-%% Otherwise all messages count as unordered, which is correct and slow.
 -spec read_contents(Version :: non_neg_integer(), Listed :: index(), state()) -> #contents{}.
-read_contents(?KNOWN_VERSION, Listed, State) -> read_known_layout(Listed, State);
 read_contents(Version, Listed, State) ->
+    case warren_replication_series:is_known_queue_version(Version) of
+        true -> read_known_layout(Listed, State);
+        false -> read_other_version(Version, Listed, State)
+    end.
+
+%% A state of another version is read like the known ones, if the result agrees with the queue's own overview.
+%% Otherwise all messages count as unordered, which is correct and slow.
+-spec read_other_version(Version :: non_neg_integer(), Listed :: index(), state()) -> #contents{}.
+read_other_version(Version, Listed, State) ->
     try
         Overview = (rabbit_fifo:which_module(Version)):overview(State),
         Contents = read_known_layout(Listed, State),

@@ -7,7 +7,8 @@
 -spec load_atoms() -> ok.
 load_atoms() ->
     _ = code:ensure_modules_loaded([mc, mc_amqp, mc_amqpl, mc_mqtt, amqp10_binary_parser, amqp10_framing0,
-                                    rabbit_mqtt_packet, rabbit_mqtt_processor, rabbit_amqp_session]),
+                                    rabbit_mqtt_packet, rabbit_mqtt_processor, rabbit_amqp_session,
+                                    warren_replication_series]),
     ok.
 
 %% Returns the messages, and the indexes of those that it can't decode, as MQTT's without its plugin.

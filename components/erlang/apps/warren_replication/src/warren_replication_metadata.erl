@@ -5,7 +5,8 @@
 -module(warren_replication_metadata).
 
 -export([new/0, detect_change/1, catch_up/1, list_queues/0, list_queues/1, delete_parameter/3,
-         find_leader_node/0, read_own/1, list_own/1, write_own/2, delete_own/1]).
+         list_global_atoms/0, rekey_global/1, find_leader_node/0,
+         read_own/1, list_own/1, write_own/2, delete_own/1]).
 
 -export_type([position/0]).
 
@@ -40,8 +41,9 @@ has_only_parameters(Member, Seen, Applied) when Applied - Seen =< ?ENTRIES, Appl
         Entries ->
             Applied - Seen =:=
                 length([Name
-                        || _ := {_, {put, [_, runtime_params, Name], _, _}} <- Entries,
-                           is_atom(Name), not is_exported(atom_to_binary(Name))])
+                        || _ := {_, Command} <- Entries,
+                           <<Name/binary>> <- [warren_replication_series:name_written_parameter(Command)],
+                           not is_exported(Name)])
     catch
         _:Reason:Stack -> warren_replication_faults:fall_back(false, Reason, Stack)
     end;
@@ -74,6 +76,27 @@ list_queues(Vhost) -> rabbit_db_queue:get_all(Vhost).
 %% Deletes a runtime parameter without telling the plugin that it belongs to.
 -spec delete_parameter(binary(), binary(), binary()) -> ok.
 delete_parameter(Vhost, Component, Name) -> rabbit_db_rtparams:delete(Vhost, Component, Name).
+
+%% Returns the keys of the global parameters that are atoms.
+-spec list_global_atoms() -> [atom()].
+list_global_atoms() ->
+    ets:select(rabbit_khepri_global_rtparam, [{{runtime_parameters, '$1', '_'}, [{is_atom, '$1'}], ['$1']}]).
+
+%% Moves a global parameter from its atom to its binary. A value that has the binary already is newer.
+-spec rekey_global(atom()) -> ok.
+rekey_global(Name) ->
+    Key = atom_to_binary(Name),
+    maybe
+        {runtime_parameters, Name, Value} ?= rabbit_db_rtparams:get(Name),
+        case rabbit_khepri:create(rabbit_db_rtparams:khepri_global_rp_path(Key),
+                                  {runtime_parameters, Key, Value}) of
+            ok -> ok;
+            {error, {khepri, mismatching_node, _}} -> ok
+        end,
+        rabbit_db_rtparams:delete(Name)
+    else
+        undefined -> ok
+    end.
 
 %% The plugin has a branch of its own, which RabbitMQ ignores and no export of definitions has.
 -spec read_own([atom() | binary()]) -> none | term().

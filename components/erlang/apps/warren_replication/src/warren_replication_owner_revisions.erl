@@ -36,7 +36,7 @@ index_finished(Owners) ->
 %% word ends when an update has made this region primary, since that update may have dropped the owner.
 -spec list_ahead(warren_replication_config:config()) -> [binary()].
 list_ahead(#{region := Region, peers := Peers}) ->
-    Applied = maps:get(<<"applied">>, decode_text(rabbit_runtime_parameters:value_global(warren_update)), 0),
+    Applied = maps:get(<<"applied">>, decode_text(warren_replication_series:read_global(warren_update)), 0),
     Served = [{Epoch, Peer} || Peer := _ <- Peers,
                                Epoch <- [warren_replication_store:inspect(find_served, [Peer])],
                                is_integer(Epoch), Epoch > Applied],

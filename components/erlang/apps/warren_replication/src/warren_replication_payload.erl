@@ -132,7 +132,7 @@ is_data(Term) -> not (is_function(Term) orelse is_pid(Term) orelse is_port(Term)
 is_content({mc, Protocol, _, #{} = Annotations}) ->
     lists:member(Protocol, ?PROTOCOLS) andalso
         lists:all(fun(Value) -> is_integer(Value) orelse Value =:= undefined end,
-                  maps:values(maps:with([ttl, delivery_count], Annotations)));
+                  maps:values(maps:with(warren_replication_series:list_annotations(), Annotations)));
 is_content({Cluster, Id, At, Count, <<Data/binary>>}) when Count > 0, Count < 1 bsl 32, At >= Count ->
     warren_replication_chunks:is_origin({Cluster, Id, At})
         andalso case warren_replication_chunks:count_entries(Data) of

@@ -102,11 +102,20 @@ release_queue(Queue, {Index, Left}, Deadline) ->
         settle_ready(Queue, Leader, {Index, min(?STEP, Left)}) + settle_dead_letters(Queue, Leader, Index) of
         false -> ok;
         0 ->
-            %% The rest may be waiting for a retry.
-            _ = is_closed() andalso send_command(Leader, warren_replication_commands:make_retry()),
+            %% The rest may be delayed, or waiting for a retry.
+            _ = is_closed() andalso has_only_restored_delays(Leader, Index)
+                andalso send_command(Leader, warren_replication_commands:make_retry()),
             ok;
         Settled -> release_queue(Queue, {Index, Left - Settled}, Deadline)
     end.
+
+%% A queue can only end all its delays at once. A message that no other region has restored would then be
+%% early, if this region opens again.
+-spec has_only_restored_delays({atom(), node()}, index()) -> boolean().
+has_only_restored_delays(Leader, Index) ->
+    Question = #{listed => Index, limit => 0, edges => #{}},
+    {_, #{loose := Unordered}} = warren_replication_fifo:query(Leader, inspect, [Question], ?TIMEOUT),
+    warren_replication_ranges:last(Unordered) =< Index.
 
 %% A consumer on the leader's broker is only told where its messages are, so their bodies are never read.
 -spec settle_ready(queue(), {atom(), node()}, {index(), pos_integer()}) -> non_neg_integer().

@@ -13,7 +13,7 @@
 
 -spec read() -> stored().
 read() ->
-    try #{<<"v">> := 1} = json:decode(rabbit_runtime_parameters:value_global(warren_revision))
+    try #{<<"v">> := 1} = json:decode(warren_replication_series:read_global(warren_revision))
     catch error:_ -> #{}
     end.
 

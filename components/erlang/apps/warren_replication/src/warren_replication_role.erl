@@ -64,7 +64,7 @@ find_server(Region) ->
 
 -spec read_parameter(atom()) -> none | map().
 read_parameter(Name) ->
-    case rabbit_runtime_parameters:value_global(Name) of
+    case warren_replication_series:read_global(Name) of
         not_found -> none;
         Value -> rabbit_data_coercion:to_map(Value)
     end.

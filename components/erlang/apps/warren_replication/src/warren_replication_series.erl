@@ -1,0 +1,43 @@
+%% What differs between the series of RabbitMQ that the plugin runs on, 4.3 and 4.4. During an upgrade a
+%% cluster has brokers of both, and then runs 4.4 with what 4.3 has stored.
+-module(warren_replication_series).
+
+-export([read_global/1, has_binary_keys/0, name_written_parameter/1, is_known_queue_version/1,
+         list_annotations/0]).
+
+%% Returns a global parameter's value. Its key is an atom until the feature flag of 4.4 is on, and a binary
+%% from its next write on. The atom is read first, since it goes last (warren_replication_rekeying).
+-spec read_global(atom()) -> not_found | term().
+read_global(Name) ->
+    maybe
+        not_found ?= rabbit_runtime_parameters:value_global(Name),
+        true ?= has_binary_keys() orelse not_found,
+        rabbit_runtime_parameters:value_global(atom_to_binary(Name))
+    end.
+
+%% While the flag is being enabled, another broker may have it already. 4.3 does not know it.
+-spec has_binary_keys() -> boolean().
+has_binary_keys() -> rabbit_feature_flags:is_enabled('rabbitmq_4.4.0', non_blocking) =/= false.
+
+%% Returns the name of the global parameter that a command in Khepri's log writes. Pure.
+-spec name_written_parameter(Command :: term()) -> none | binary().
+name_written_parameter({put, Path, _, _}) -> name_parameter(Path);
+name_written_parameter({put_v, {put_v1, Path, _, _, _}, _}) -> name_parameter(Path);
+name_written_parameter(_) -> none.
+
+%% A compare-and-swap ends with a condition: the name, and the value that is expected.
+-spec name_parameter(Path :: term()) -> none | binary().
+name_parameter([Root, runtime_params, {if_all, [Name | _]}]) -> name_parameter([Root, runtime_params, Name]);
+name_parameter([_, runtime_params, Name]) when is_atom(Name) -> atom_to_binary(Name);
+name_parameter([_, runtime_params, <<Name/binary>>]) -> Name;
+name_parameter(_) -> none.
+
+%% Says whether a version of rabbit_fifo has the layouts that warren_replication_fifo reads. Version 9, of 4.4,
+%% only adds fields at the ends of records. Pure.
+-spec is_known_queue_version(non_neg_integer()) -> boolean().
+is_known_queue_version(Version) -> Version =:= 8 orelse Version =:= 9.
+
+%% Returns the annotations of a message with which a quorum queue computes. `dt` is the delivery time of 4.4.
+%% It stands here also so that 4.3 has the atom, and can decode such a message. Pure.
+-spec list_annotations() -> [atom()].
+list_annotations() -> [ttl, delivery_count, dt].
