@@ -16,8 +16,8 @@ config:
   warren:production: true
   warren:broker:
     # The digest stands for your image's: docker buildx imagetools inspect <image>
-    image: rabbitmq:4.3.6-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
-    version: "4.3"
+    image: rabbitmq:4.4.2-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
+    version: "4.4"
     replicas: 3
     storage: 100Gi
     resources: { cpu_request: "2", memory: 8Gi }

@@ -8,6 +8,7 @@ import pulumi
 
 from warren.components.estate import Estate, EstateArgs, build_context
 from warren.components.guards import guard_update
+from warren.components.regions.deployed_series import read_deployed_series
 from warren.components.settings import Settings
 from warren.components.settings.errors import build_settings_error, format_findings
 from warren.components.settings.rules.placeholders import (
@@ -41,7 +42,7 @@ def build(settings: Settings | None = None) -> Estate:
         SettingsError: the stack's settings are wrong, or the update would lose data that `accept_loss` does
             not name; nothing is registered.
     """
-    settings = settings or load()
+    settings = settings or load(read_deployed_series)
     if is_run_by_pulumi():
         _check_placeholders(settings)
     args = EstateArgs(

@@ -2426,11 +2426,12 @@ class BrokerArgs(TypedDict, total=False):
     """A RabbitMQ cluster of one region."""
 
     image: Input[str]
-    """Container image; pin a digest or a patch release in production (4.3.5 or newer). Default:
-    `"rabbitmq:4.3-management"`."""
+    """Container image; pin a digest in production. The default follows `version`:
+    rabbitmq:4.3.9-management or rabbitmq:4.4.2-management. Default: `"rabbitmq:4.4.2-management"`."""
 
     version: str
-    """RabbitMQ release series of the image. It decides which settings are valid. Default: `"4.3"`."""
+    """RabbitMQ release series of the image. It decides which settings are valid. The default follows the
+    image's tag, and otherwise a deployed cluster keeps its series (docs/rabbitmq.md). Default: `"4.4"`."""
 
     image_pull_policy: Literal["Always", "IfNotPresent", "Never"]
     """Image pull policy. Default: `"IfNotPresent"`."""
@@ -2827,11 +2828,12 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
     connections. See docs/security.md#leaked-secrets. Default: empty."""
 
     image: Input[str]
-    """Container image; pin a digest or a patch release in production (4.3.5 or newer). Default:
-    `"rabbitmq:4.3-management"`."""
+    """Container image; pin a digest in production. The default follows `version`:
+    rabbitmq:4.3.9-management or rabbitmq:4.4.2-management. Default: `"rabbitmq:4.4.2-management"`."""
 
     version: str
-    """RabbitMQ release series of the image. It decides which settings are valid. Default: `"4.3"`."""
+    """RabbitMQ release series of the image. It decides which settings are valid. The default follows the
+    image's tag, and otherwise a deployed cluster keeps its series (docs/rabbitmq.md). Default: `"4.4"`."""
 
     image_pull_policy: Literal["Always", "IfNotPresent", "Never"]
     """Image pull policy. Default: `"IfNotPresent"`."""

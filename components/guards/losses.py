@@ -10,14 +10,14 @@ from typing import Any
 import pulumi
 
 from warren.components.guards.maintenance import is_first_update_unfinished, is_rollout_unfinished
-from warren.components.rabbitmq.broker.names import BROKER, SERIES_ANNOTATION, STORAGE_ANNOTATION
+from warren.components.rabbitmq.broker.names import BROKER, STORAGE_ANNOTATION
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.rabbitmq.images import find_oldest_upgradable_series
 from warren.components.settings.values import parse_quantity
 from warren.components.shared.argument_names import is_stack_shaped, name_key, name_source
 from warren.components.shared.broker_count import count_most_brokers
 from warren.components.shared.kubernetes.workload import COMPONENT
-from warren.components.shared.names.cluster import read_cluster_domain
+from warren.components.shared.names.cluster import SERIES_ANNOTATION, read_cluster_domain
 from warren.components.shared.replacing_fields import CLAIM_TEMPLATES, list_replacing_fields
 from warren.components.state.resources import (
     AUTOSCALER,

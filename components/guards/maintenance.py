@@ -15,7 +15,6 @@ import pulumi
 from warren.components.hold.outage import get_outage
 from warren.components.rabbitmq.broker.names import (
     COOKIE_ANNOTATION,
-    SERIES_ANNOTATION,
     STORAGE_ANNOTATION,
 )
 from warren.components.settings.models.broker.broker import Broker
@@ -23,6 +22,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.values import parse_quantity
 from warren.components.shared.broker_count import count_most_brokers
 from warren.components.shared.context import Context
+from warren.components.shared.names.cluster import SERIES_ANNOTATION
 from warren.components.state.deployed import (
     get_known_state,
     read_broker_part,

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 
 from warren.components.guards.losses import Loss, is_broker
 from warren.components.guards.members import Membership
-from warren.components.rabbitmq.broker.names import SERIES_ANNOTATION
 from warren.components.rabbitmq.broker.source_plugin import COMPILER
 from warren.components.settings import Settings
 from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
 from warren.components.settings.rules.tested_series import list_untested_regions
 from warren.components.shared.argument_names import name_key
 from warren.components.shared.context import Context
+from warren.components.shared.names.cluster import SERIES_ANNOTATION
 from warren.components.state.resources import DeployedResources, read_property
 
 

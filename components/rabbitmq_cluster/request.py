@@ -24,12 +24,14 @@ from warren.components.rabbitmq_cluster.arguments import (
     validate_shape,
 )
 from warren.components.regions.backups import validate_password
+from warren.components.regions.deployed_series import read_deployed_series
 from warren.components.regions.hosting import Hosting
 from warren.components.regions.running_context import build_context
 from warren.components.settings import Settings
 from warren.components.settings.keywords.validation import validate_secret_names
 from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.rules.warnings import list_warnings
+from warren.components.settings.series import keep_broker_series
 from warren.components.settings.validation.model import Finding
 from warren.components.shared.argument_names import use_wording
 from warren.components.shared.internals import get_internals
@@ -99,6 +101,9 @@ class ClusterRequest:
 
     def _parse_settings(self, arguments: Mapping[str, Any]) -> Settings:
         given = {key: value for key, value in arguments.items() if value is not None}
+        failover = self.objects.failover
+        primary = None if failover is None else get_internals(failover).dr.primary
+        given |= keep_broker_series(given, self.identity.name, primary, read_deployed_series)
         # The rules for backups depend on the cloud.
         for_cloud = {"backup": given.pop("backup", None)} if self.objects.kubernetes else {}
         settings = self._parser.parse(given)

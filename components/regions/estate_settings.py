@@ -11,6 +11,7 @@ import pulumi
 from warren.components.clouds.existing.given import name_missing_context
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.certificates.authority import validate_authority
+from warren.components.regions.deployed_series import read_deployed_series
 from warren.components.regions.running_context import build_context
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
@@ -18,10 +19,13 @@ from warren.components.settings.keywords.validation import find_missing_secrets
 from warren.components.settings.models.arguments import EstateArguments
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.running import warn_of_default_tags
+from warren.components.settings.series import keep_stack_series
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.shared.context import Context
 from warren.components.shared.providers import find_provider_in_options
+from warren.components.state.identity import find_first_name
+from warren.components.state.resources import ESTATE
 from warren.components.types import Input
 
 STACK_FILE_NAME = "estate"
@@ -115,7 +119,12 @@ def parse_estate_arguments(
         regions = dict(arguments["regions"])
         regions |= {key: {**regions[key], "context": name_missing_context(key)} for key in unnamed}
         arguments = {**arguments, "regions": regions}
-    settings = parser.parse(arguments)
+
+    def read_series(region: str) -> str | None:
+        deployed_prefix = prefix and f"{first_name or find_first_name(ESTATE, name, opts)}-"
+        return read_deployed_series(f"{deployed_prefix}{region}")
+
+    settings = parser.parse(keep_stack_series(arguments, read_series))
     secrets = {key: _make_secret(objects[key]) for key in _MAPS_OF_SECRETS}
     backup = objects["backup_password"]
     if settings.backup is not None and backup == "":

@@ -27,6 +27,7 @@ from warren.components.settings.models.topology.users import (
 )
 from warren.components.settings.rules.default_tags import list_default_tag_warnings
 from warren.components.settings.rules.warnings import list_warnings
+from warren.components.settings.series import SeriesReader, keep_stack_series
 from warren.components.settings.validation.credentials import suggest_secret_command
 from warren.components.settings.validation.model import Finding
 from warren.components.shared.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
@@ -51,7 +52,7 @@ BACKUP = "backup-"
 _STRING_KEYS = {"domain", "namespace"}
 
 
-def load() -> Settings:
+def load(read_series: SeriesReader) -> Settings:
     """Returns the settings of the running Pulumi program's stack.
 
     Raises:
@@ -67,7 +68,9 @@ def load() -> Settings:
             continue
         is_structured = key in list_top_level_keys() and key not in _STRING_KEYS
         values[key] = _read_structured_value(config, key) if is_structured else config.get(key)
-    settings = parse(values, pulumi.get_stack(), pulumi.get_project())
+    settings = parse(
+        keep_stack_series(values, read_series), pulumi.get_stack(), pulumi.get_project()
+    )
     refuse_empty_passphrase(settings)
     for text in list_warnings(settings):
         pulumi.log.warn(f"{PREFIX}:{text}")

@@ -184,6 +184,14 @@ def list_deployed_components(state: DeployedState, type_: str) -> dict[Urn, str]
     }
 
 
+def find_first_name(type_: str, name: str, opts: pulumi.ResourceOptions | None) -> str:
+    """Returns the first name of a component whose identity can't be claimed yet, whatever its parent."""
+    deployed = list_deployed_components(read_state_once() or DeployedState({}), type_)
+    first_names = {urn.name: first for urn, first in deployed.items()}
+    names = [name, *list_former_names(name, opts or pulumi.ResourceOptions())]
+    return next((first_names[known] for known in names if known in first_names), name)
+
+
 def _find_identity(
     state: DeployedState,
     type_: str,

@@ -9,8 +9,8 @@ config:
   warren:production: true
   warren:broker:
     # The digest stands for your image's: docker buildx imagetools inspect <image>
-    image: registry.example.cn/library/rabbitmq:4.3.5-management@sha256:0000000000000000000000000000000000000000000000000000000000000000 # a mirror within the country
-    version: "4.3"
+    image: registry.example.cn/library/rabbitmq:4.4.2-management@sha256:0000000000000000000000000000000000000000000000000000000000000000 # a mirror within the country
+    version: "4.4"
     image_pull_secrets: [registry]
     replicas: 3
     storage: 100Gi

@@ -21,7 +21,7 @@ config:
   shop:gcpPreviewer: warren-preview@example-messaging.iam.gserviceaccount.com
   shop:operatorRange: 203.0.113.0/26
   shop:applicationRange: 198.51.100.0/24
-  shop:image: rabbitmq:4.3.6-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
+  shop:image: rabbitmq:4.4.2-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
   shop:replicas: 3
   shop:storage: 20Gi
   shop:cpu: "2"

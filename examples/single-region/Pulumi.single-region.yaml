@@ -6,8 +6,8 @@ config:
   pulumi:disable-default-providers: [gcp, kubernetes]
   warren:domain: mq.example.com
   warren:broker:
-    image: rabbitmq:4.3.5-management
-    version: "4.3"
+    image: rabbitmq:4.4.2-management
+    version: "4.4"
     storage: 50Gi
     service: { allowed_sources: [198.51.100.0/24] }
   warren:regions:

@@ -9,8 +9,8 @@ config:
   warren:namespace: rabbitmq-market
   warren:broker:
     # The digest stands for your image's: docker buildx imagetools inspect <image>
-    image: registry.example.com/rabbitmq:4.3.5-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
-    version: "4.3"
+    image: registry.example.com/rabbitmq:4.4.2-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
+    version: "4.4"
     replicas: 3
     storage: 1000Gi
     resources: { cpu_request: "14", memory: 32Gi }

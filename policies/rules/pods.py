@@ -185,7 +185,7 @@ RULES = (
         "mandatory",
         "Images have a tag other than latest; in production a digest.",
         "Set broker.image, or backup.image for restic, with patch release and digest: "
-        "rabbitmq:4.3.5-management@sha256:...",
+        "rabbitmq:4.4.2-management@sha256:...",
         WORKLOADS,
         _check_image_pinned,
     ),

@@ -41,7 +41,7 @@ def upgrade(
     Checks versions, alarms, quorum and the image before a broker restarts. Stops at the first
     trouble, and says how to go back. Edits and deploys the stack.
     Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
-    Example: warren upgrade --image rabbitmq:4.3.6-management
+    Example: warren upgrade --image rabbitmq:4.4.2-management
     """
     from warren.maintain.upgrade import UpgradeTarget, plan_upgrade
 

@@ -20,6 +20,7 @@ from warren.clients.stack.region import (
     refuse_unknown_regions,
 )
 from warren.components.settings import Settings
+from warren.components.settings.series import SeriesReader
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.deploy.deploy import Deployment
 from warren.errors import WarrenError
@@ -75,7 +76,9 @@ class MaintainedStack:
     def read_project(self) -> Project:
         return read_project(self.directory, self.name)
 
-    def read_settings(self, edits: Edits | None = None) -> Settings:
+    def read_settings(
+        self, edits: Edits | None = None, read_series: SeriesReader | None = None
+    ) -> Settings:
         """Reads the settings, as they would be after the edits.
 
         Raises:
@@ -97,7 +100,7 @@ class MaintainedStack:
             )
             changed = {key: config.get(key, {}) for key in sections}
             project = replace(project, config={**project.config, **changed})
-        checked_settings = settings.validate_settings(project)
+        checked_settings = settings.validate_settings(project, read_series)
         if checked_settings is None:
             raise WarrenError(
                 f"{self.file.name}: {project.unreadable_keys[0]} is encrypted.",

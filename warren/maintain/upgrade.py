@@ -13,6 +13,8 @@ from warren.brokers.brokers import Brokers
 from warren.brokers.checkpoints import UPGRADE
 from warren.brokers.cluster_state import ClusterState
 from warren.brokers.refusal import refuse_if_any
+from warren.components.settings import Settings
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.images import (
     newest_upgrade_target,
     parse_image_release,
@@ -20,6 +22,8 @@ from warren.components.settings.rabbitmq.images import (
 )
 from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
 from warren.components.settings.rules.tested_series import list_untested_regions
+from warren.components.settings.series import names_series
+from warren.components.shared.names.cluster import SERIES_ANNOTATION
 from warren.errors import WarrenError
 from warren.maintain import restart
 from warren.maintain.stack import MaintainedStack, broker_key
@@ -29,6 +33,7 @@ from warren.project.stack_edit import Edits, Key, apply_edits
 from warren.project.stopping import INTERRUPTED
 from warren.project.suggestions import suggest_command
 from warren.project.yaml_values import parse_yaml
+from warren.values import value_at
 
 
 @dataclass(frozen=True)
@@ -49,7 +54,7 @@ class UpgradeTarget:
         if release_series is None:
             raise WarrenError(
                 f"--image: '{image}' has no tag with RabbitMQ's version.",
-                "Add its series: --series 4.3.",
+                "Add its series: --series 4.4.",
                 2,
             )
         return cls(image, release_series)
@@ -73,7 +78,7 @@ def plan_upgrade(
     """
     names, declared, procedure = (
         stack.select_regions(regions),
-        stack.read_settings().regions,
+        _read_declared(stack).regions,
         Procedure(),
     )
     flagged: list[Brokers] = []
@@ -83,7 +88,7 @@ def plan_upgrade(
         _refuse_earlier_file(stack, region_brokers.values(), target)
     for name, brokers in region_brokers.items():
         was, unfinished = declared[name].broker, name in begun
-        staged = stack.read_settings(_build_image_edits(stack, name, target))
+        staged = _read_declared(stack, _build_image_edits(stack, name, target))
         if was.version != target.series and name in list_untested_regions(staged):
             _require_acceptance(stack, staged.accept_loss, target)
         old = sorted(_list_running_images(brokers) - {target.image})
@@ -130,6 +135,18 @@ def plan_upgrade(
     return procedure
 
 
+def _read_declared(stack: MaintainedStack, edits: Edits | None = None) -> Settings:
+    """Reads the settings as the program does, which keeps a region's series unless the file names one."""
+
+    def fetch_series(region: str) -> str | None:
+        if region not in stack.select_regions():
+            return None
+        metadata = stack.connect_brokers(region).fetch_stateful_set()["metadata"]
+        return value_at(metadata, "annotations", SERIES_ANNOTATION)
+
+    return stack.read_settings(edits, fetch_series)
+
+
 def _require_acceptance(
     stack: MaintainedStack, accepted: Sequence[str], target: UpgradeTarget
 ) -> None:
@@ -155,7 +172,7 @@ def _refuse_earlier_file(
     stack: MaintainedStack, region_brokers: Iterable[Brokers], target: UpgradeTarget
 ) -> None:
     """A stack file from before the upgrade, as in another checkout, would take brokers back at once."""
-    declared = stack.read_settings().regions
+    declared = _read_declared(stack).regions
     refuse_if_any(
         "continue the upgrade",
         (
@@ -204,22 +221,29 @@ def _read_template_image(brokers: Brokers) -> str:
 
 
 def _build_image_edits(stack: MaintainedStack, region: str, target: UpgradeTarget) -> Edits:
-    declared = stack.read_settings().regions[region].broker
+    missing = _select_unwritten(stack.read_settings().regions[region].broker, target)
+    return {broker_key(region, key): value for key, value in missing.items()}
+
+
+def _select_unwritten(broker: Broker, target: UpgradeTarget) -> dict[str, str]:
+    """Returns the target's settings that the file lacks. A default would not move a deployed region."""
+    written = {"version": parse_image_series(target.image), **_dump_written(broker)}
     values = {"image": target.image, "version": target.series}
-    return {
-        broker_key(region, key): value
-        for key, value in values.items()
-        if value != getattr(declared, key)
-    }
+    return {key: value for key, value in values.items() if value != written.get(key)}
+
+
+def _dump_written(broker: Broker) -> dict[str, str]:
+    return broker.model_dump(include={"image", "version"}, exclude_unset=True)
 
 
 def _build_common_edits(stack: MaintainedStack, target: UpgradeTarget) -> Edits:
     """Returns the edits by which an image that all regions run by now becomes the common setting."""
     settings, edits = stack.read_settings(), dict[Key, str | None]()
-    if all(item.broker.image == target.image for item in settings.regions.values()):
-        for key, value in (("image", target.image), ("version", target.series)):
-            if getattr(settings.broker, key) != value:
-                edits["broker", key] = value
+    brokers = [region.broker for region in settings.regions.values()]
+    if not any("image" in _select_unwritten(broker, target) for broker in brokers):
+        for key, value in _select_unwritten(settings.broker, target).items():
+            edits["broker", key] = value
+        for key in ("image", "version"):
             edits |= dict.fromkeys(broker_key(name, key) for name in settings.regions)
     return edits
 
@@ -246,6 +270,10 @@ def _upgrade_region(
     edits = dict(_build_image_edits(stack, region, target))
     earlier = (_is_unfinished(brokers, target) and brokers.checkpoints.read(UPGRADE)) or {}
     undo = {key: stack.read_value(key) for key in edits}
+    written = _dump_written(stack.read_settings().regions[region].broker)
+    if not names_series(written) and before.series != target.series:
+        # Otherwise the region would keep the series that the failed update has given its StatefulSet.
+        undo[broker_key(region, "version")] = before.series
     if not earlier:
         brokers.checkpoints.write(UPGRADE, {"image": target.image, "values": list(undo.items())})
     elif earlier["image"] == target.image:

@@ -9,6 +9,7 @@ from warren.project.project import GIVEN, Project
 
 if TYPE_CHECKING:
     from warren.components.settings import Settings
+    from warren.components.settings.series import SeriesReader
 
 
 def check_keys(project: Project) -> None:
@@ -34,8 +35,11 @@ def check_keys(project: Project) -> None:
         )
 
 
-def validate_settings(project: Project) -> Settings | None:
+def validate_settings(project: Project, read_series: SeriesReader | None = None) -> Settings | None:
     """Validates all settings.
+
+    Args:
+        read_series: without it, a region whose settings name no series of RabbitMQ is taken to be new.
 
     Returns:
         The settings; None if only pulumi can decrypt them.
@@ -44,13 +48,14 @@ def validate_settings(project: Project) -> Settings | None:
         WarrenError: they are invalid.
     """
     check_keys(project)
-    return parse_settings(project)
+    return parse_settings(project, read_series)
 
 
-def parse_settings(project: Project) -> Settings | None:
+def parse_settings(project: Project, read_series: SeriesReader | None = None) -> Settings | None:
     """Like `validate_settings`, for the `warren:` keys alone. `plan --against` runs it on another commit."""
     from warren.components.settings import SettingsError, parse
     from warren.components.settings.load import PREFIX
+    from warren.components.settings.series import keep_stack_series
 
     if project.unreadable_keys:
         return None  # the program checks them after pulumi has decrypted them
@@ -60,7 +65,8 @@ def parse_settings(project: Project) -> Settings | None:
         if key.startswith(f"{PREFIX}:") and not key.startswith(GIVEN)
     }
     try:
-        return parse(values, project.stack, project.name)
+        kept = keep_stack_series(values, read_series) if read_series else values
+        return parse(kept, project.stack, project.name)
     except SettingsError as error:
         remedy = " ".join([*project.list_notices(), "Nothing was changed."])
         raise WarrenError(str(error), remedy, exit_code=2) from None

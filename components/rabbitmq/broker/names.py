@@ -46,8 +46,6 @@ USER_ID = 999
 
 BROKER = Workload("rabbitmq", "broker")
 
-SERIES_ANNOTATION = "warren.dev/rabbitmq-series"
-"""The StatefulSet's annotation with RabbitMQ's release series, such as "4.3"."""
 STORAGE_ANNOTATION = "warren.dev/storage"
 """The StatefulSet's annotation with the declared size and class of volumes, such as "20Gi, class fast". A
 preview shows its change, although Pulumi ignores those of claim templates."""

@@ -13,11 +13,14 @@ from warren.components.rabbitmq.broker.autoscaler import (
     AUTOSCALED_PROPERTIES,
 )
 from warren.components.rabbitmq.broker.names import (
-    SERIES_ANNOTATION,
     STORAGE_ANNOTATION,
 )
 from warren.components.settings.models.broker.broker import Broker
-from warren.components.shared.names.cluster import CLUSTER_DOMAIN_ANNOTATION, DEFAULT_CLUSTER_DOMAIN
+from warren.components.shared.names.cluster import (
+    CLUSTER_DOMAIN_ANNOTATION,
+    DEFAULT_CLUSTER_DOMAIN,
+    SERIES_ANNOTATION,
+)
 from warren.components.shared.update_strategy import STRATEGY_ANNOTATION
 
 _LOCATOR = "queue_leader_locator = {}\n"

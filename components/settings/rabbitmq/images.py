@@ -28,7 +28,7 @@ def _validate_image(value: str) -> str:
     if len(value) > 400 or IMAGE.fullmatch(value) is None:
         raise ValueError(
             f"'{value[:60]}' is not a container image; write for example "
-            "rabbitmq:4.3.5-management, or with a registry and a digest: "
+            "rabbitmq:4.4.2-management, or with a registry and a digest: "
             "registry.example.com/rabbitmq@sha256:..."
         )
     return value
@@ -37,7 +37,7 @@ def _validate_image(value: str) -> str:
 Image = Annotated[
     str, AfterValidator(_validate_image), AcceptsOutput("output-{}.invalid/image".format)
 ]
-"""A reference such as `registry.example.com/library/rabbitmq:4.3.5-management`. In a program it may be an
+"""A reference such as `registry.example.com/library/rabbitmq:4.4.2-management`. In a program it may be an
 Output."""
 
 

@@ -7,6 +7,9 @@ from collections.abc import Mapping
 REGION_MARKER = "warren-region"
 """The empty ConfigMap that stands for a region in an existing namespace, as the Namespace does otherwise."""
 
+SERIES_ANNOTATION = "warren.dev/rabbitmq-series"
+"""The StatefulSet's annotation with RabbitMQ's release series, such as "4.3"."""
+
 DEFAULT_CLUSTER_DOMAIN = "cluster.local"
 CLUSTER_DOMAIN_ANNOTATION = "warren.dev/cluster-domain"
 """The StatefulSet's annotation with the domain in the brokers' node names, unless that is the default."""

@@ -72,10 +72,10 @@ def test_an_empty_passphrase_stops_the_program(monkeypatch: pytest.MonkeyPatch) 
     }
     monkeypatch.setenv("PULUMI_CONFIG", json.dumps(config))
     monkeypatch.setenv("PULUMI_CONFIG_PASSPHRASE", "something")
-    load()
+    load(lambda _: None)
     monkeypatch.setenv("PULUMI_CONFIG_PASSPHRASE", "")
     with pytest.raises(SettingsError, match="would not be encrypted"):
-        load()
+        load(lambda _: None)
 
 
 def test_comparison_checks_the_secrets_provider(tmp_path: Path) -> None:

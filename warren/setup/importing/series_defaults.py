@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from warren.components.settings.models.broker.broker import (
     GLOBAL_QOS_HAZARD,
     PERMIT_GLOBAL_QOS,
-    Broker,
 )
+from warren.components.settings.rabbitmq.tested_series import choose_series
 from warren.components.settings.values import parse_major_minor
 from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
@@ -118,7 +118,7 @@ def keep_old_defaults(version: str, broker: JsonObject, notes: Notes) -> None:
         return
     # A tag such as 3.8 is the series' latest release.
     old = tuple(int(part or 999) for part in release.groups())
-    new = parse_major_minor(broker.get("version", Broker().version))
+    new = parse_major_minor(broker.get("version") or choose_series(broker.get("image")))
     for change in _CHANGES:
         configuration = broker.get("configuration", {})
         if (
@@ -144,7 +144,7 @@ def drop_global_qos_permit(broker: JsonObject, notes: Notes) -> None:
     if additional.get(PERMIT_GLOBAL_QOS) is True:
         del additional[PERMIT_GLOBAL_QOS]
         notes.add_omission(PERMIT_GLOBAL_QOS, GLOBAL_QOS_HAZARD)
-    series = parse_major_minor(broker.get("version", Broker().version))
+    series = parse_major_minor(broker.get("version") or choose_series(broker.get("image")))
     if series < (4, 3) and PERMIT_GLOBAL_QOS not in additional:
         notes.add_change(
             ("broker", "version"),

@@ -12,6 +12,7 @@ from typing import Any
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.fence import MIN_FENCING_SERIES
 from warren.components.settings.rabbitmq.images import parse_image_series
+from warren.components.settings.rabbitmq.tested_series import choose_series
 from warren.components.settings.validation.model import Loc
 from warren.components.settings.values import parse_major_minor
 from warren.components.shared.json_types import JsonObject
@@ -126,7 +127,8 @@ def build_base_settings(
         remarks["regions", name] = _fit_region(name, regions[name], target, common)
     primary, *standby = regions
     roles: JsonObject = {"primary": primary}
-    if standby and parse_major_minor(str(common.get("version", "4.3"))) < MIN_FENCING_SERIES:
+    series = str(common.get("version") or choose_series(common.get("image")))
+    if standby and parse_major_minor(series) < MIN_FENCING_SERIES:
         remarks["dr",] = [
             f"{', '.join(standby)} can't be a standby, which needs RabbitMQ 4.3 or later: upgrade, and then "
             f"write standby: [{', '.join(standby)}]"

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal, Self, cast
 
-from pydantic import AfterValidator, Field
+from pydantic import AfterValidator, Field, ModelWrapValidatorHandler, model_validator
 
 from warren.components.settings.models.broker.annotations import (
     find_annotation_warnings,
@@ -42,6 +42,7 @@ from warren.components.settings.rabbitmq.plugins import (
     Protocol,
 )
 from warren.components.settings.rabbitmq.releases import releases_since
+from warren.components.settings.rabbitmq.tested_series import TESTED_IMAGES, choose_series
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import (
     Bytes,
@@ -78,12 +79,14 @@ class Broker(Model):
     """A RabbitMQ cluster of one region."""
 
     image: Image = Field(
-        default="rabbitmq:4.3-management",
-        description="Container image; pin a digest or a patch release in production (4.3.5 or newer).",
+        default=TESTED_IMAGES[choose_series(None)],
+        description="Container image; pin a digest in production. The default follows `version`: "
+        f"{' or '.join(TESTED_IMAGES.values())}.",
     )
     version: Annotated[Series, AfterValidator(_require_supported_series)] = Field(
-        default="4.3",
-        description="RabbitMQ release series of the image. It decides which settings are valid.",
+        default=choose_series(None),
+        description="RabbitMQ release series of the image. It decides which settings are valid. The default "
+        "follows the image's tag, and otherwise a deployed cluster keeps its series (docs/rabbitmq.md).",
     )
     image_pull_policy: Literal["Always", "IfNotPresent", "Never"] = Field(
         default="IfNotPresent", description="Image pull policy."
@@ -176,6 +179,21 @@ class Broker(Model):
         "nodes that wait for their peers.",
     )
 
+    @model_validator(mode="wrap")
+    @classmethod
+    def _derive_release(cls, values: Any, handler: ModelWrapValidatorHandler[Self]) -> Self:
+        """Lets the defaults of `image` and `version` follow each other."""
+        if not isinstance(values, dict):
+            return handler(values)
+        given = cast("dict[str, Any]", values)
+        version = given.get("version", choose_series(given.get("image")))
+        defaults = {"version": version}
+        if isinstance(version, str) and version in TESTED_IMAGES:
+            defaults["image"] = TESTED_IMAGES[version]
+        broker = handler(defaults | given)
+        broker.model_fields_set.difference_update(defaults.keys() - given.keys())
+        return broker
+
     def find_errors(self) -> Iterator[Finding]:
         """Reports sizes that do not fit each other, and keys without an effect."""
         yield from validate_resources(self.resources, self.pods)
@@ -203,13 +221,7 @@ class Broker(Model):
             yield from self.autoscaling.find_broker_conflicts(
                 self.replicas, self.configuration.additional
             )
-        image_series = parse_image_series(self.image)
-        if image_series is not None and image_series != self.version:
-            yield (
-                "version",
-                f"'{self.version}', but the image is RabbitMQ {image_series} ({self.image}); write version: "
-                f'"{image_series}", or change the image',
-            )
+        yield from _validate_release(self)
 
     @property
     def warnings(self) -> list[Finding]:
@@ -239,6 +251,20 @@ class Broker(Model):
     def is_at_least(self, major: int, minor: int) -> bool:
         """Returns whether the image's series is the given one or newer."""
         return parse_major_minor(self.version) >= (major, minor)
+
+
+def _validate_release(broker: Broker) -> Iterator[Finding]:
+    image_series = parse_image_series(broker.image)
+    if image_series in (None, broker.version):
+        return
+    if "image" in broker.model_fields_set:
+        yield (
+            "version",
+            f"'{broker.version}', but the image is RabbitMQ {image_series} ({broker.image}); write version: "
+            f'"{image_series}", or change the image',
+        )
+    else:
+        yield "image", f"missing; warren has no default for RabbitMQ {broker.version}, so write one"
 
 
 def _validate_storage(broker: Broker) -> Iterator[Finding]:

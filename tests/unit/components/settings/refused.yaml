@@ -74,8 +74,8 @@ stack:
     - [{log.syslog.level: info}, log.syslog.level, to the console alone]
     - [{auth_backends.1: http}, auth_backends.1, need RabbitMQ's internal backend first]
   broker/image:
-    - ['rabbit mq:latest!!', '', 'write for example rabbitmq:4.3.5-management']
-    - ["rabbitmq:4.3\n", '', 'write for example rabbitmq:4.3.5-management']
+    - ['rabbit mq:latest!!', '', 'write for example rabbitmq:4.4.2-management']
+    - ["rabbitmq:4.3\n", '', 'write for example rabbitmq:4.4.2-management']
     - ['rabbitmq:3.13.7', 'warren:broker.version', 'write version: "3.13"']
     - ['rabbitmq:4.2.1-management', 'warren:broker.version', 'write version: "4.2"']
     - ['RabbitMQ:4.3', '', "'RabbitMQ:4.3' is not a container image"]

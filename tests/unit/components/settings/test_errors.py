@@ -161,4 +161,4 @@ def test_pulumi_program_reports_the_same_errors(
     config |= {"warren:domain": "rabbit.test", key: value}
     monkeypatch.setenv("PULUMI_CONFIG", json.dumps(config))
     with pytest.raises(SettingsError, match=said):
-        load()
+        load(lambda _: None)

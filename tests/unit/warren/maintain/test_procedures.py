@@ -281,6 +281,33 @@ def test_an_upgrade_of_all_regions_changes_only_the_common_image(stack: Maintain
     assert stack.read_text() == before.replace(OLD, f"{OLD}-next")
 
 
+@pytest.fixture
+def unnamed(stack: MaintainedStack, east: Mock) -> MaintainedStack:
+    """A stack that runs 4.3, and whose file has neither image nor version."""
+    edits = {("broker", "image"): None, ("broker", "version"): None}
+    stack.file.write_text(apply_edits(stack.read_text(), edits))
+    east.fetch_stateful_set()["metadata"]["annotations"] = {"warren.dev/rabbitmq-series": "4.3"}
+    return stack
+
+
+def test_an_upgrade_to_the_default_of_new_clusters_is_written_into_the_file(unnamed, east) -> None:
+    target, deployed = upgrade.UpgradeTarget.from_image("rabbitmq:4.4.2-management", None), []
+    east.deploy.side_effect = lambda _: deployed.append(
+        [unnamed.read_value(key) for key in (broker_key("west", "image"), ("broker", "image"))]
+    )
+    run(upgrade.plan_upgrade(unnamed, [], target))
+    assert deployed == [[target.image, None], [target.image, None], [None, target.image]]
+
+
+def test_a_failed_upgrade_of_a_file_without_a_series_goes_back_to_the_old_one(
+    unnamed, east
+) -> None:
+    east.deploy.side_effect = [WarrenError("A function is missing.", ""), None]
+    with pytest.raises(WarrenError, match="A function is missing"):
+        run(upgrade.plan_upgrade(unnamed, [], upgrade.UpgradeTarget("rabbitmq:4.4.2", "4.4")))
+    assert unnamed.read_settings().regions["west"].broker.image == "rabbitmq:4.3.9-management"
+
+
 def test_an_image_that_fails_its_check_leaves_the_stack_file_unchanged(
     stack: MaintainedStack, east: Mock
 ) -> None:

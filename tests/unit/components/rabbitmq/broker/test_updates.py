@@ -24,7 +24,7 @@ def test_maintenance_settings_do_not_change_the_pod_template() -> None:
     assert new["metadata"]["annotations"] == {
         "pulumi.com/skipAwait": "true",
         "warren.dev/cookie-generation": "2",
-        "warren.dev/rabbitmq-series": "4.3",
+        "warren.dev/rabbitmq-series": "4.4",
         "warren.dev/storage": "50Gi",
         "warren.dev/update-strategy": "OnDelete",
     }

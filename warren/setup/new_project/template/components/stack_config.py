@@ -17,8 +17,8 @@ class Brokers:
     domain: str
     service: types.ServiceArgs
     namespace: str = "rabbitmq"
-    image: str = "rabbitmq:4.3-management"
-    version: str = "4.3"
+    image: str = "rabbitmq:4.4.2-management"
+    version: str = "4.4"
     image_pull_policy: PullPolicy = "IfNotPresent"
     replicas: int = 3
     storage: str = "20Gi"
