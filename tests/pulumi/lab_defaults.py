@@ -11,6 +11,7 @@ from warren.lab.images import DEFAULT_RABBITMQ
 
 BROKER = {
     "image": f"lab.local/rabbitmq:{DEFAULT_RABBITMQ}",
+    "version": DEFAULT_RABBITMQ,  # a generated project has that of its own image
     "image_pull_policy": "Never",
     "replicas": 1,
     "storage": "1Gi",
