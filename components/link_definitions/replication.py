@@ -24,6 +24,7 @@ from warren.components.link_definitions.outbound_queues import define_queue_bind
 from warren.components.link_definitions.roles import define_latest_only_queue
 from warren.components.settings.models.dr import group_queue_patterns
 from warren.components.settings.models.links.replication import PARAMETER, VHOST, ReplicationLink
+from warren.components.settings.rabbitmq.arguments import MIN_SEGMENT_BYTES
 from warren.components.settings.values import duration_ms
 from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import LinkMonitoring
@@ -128,6 +129,6 @@ def define_fanout_exchange(name: str) -> Definition:
 
 
 def _define_history_policy(name: str, size: int) -> Definition:
-    segment = min(SEGMENT_BYTES, max(size // 10, 1))
+    segment = min(SEGMENT_BYTES, max(size // 10, MIN_SEGMENT_BYTES))
     limits = {"max-length-bytes": size, "stream-max-segment-size-bytes": segment}
     return define_queue_policy(VHOST, name, re.escape(name), limits)

@@ -14,6 +14,7 @@ from warren.components.settings.rabbitmq.arguments import (
     QUEUE_ARGUMENTS,
     QUEUE_TYPES_BY_APPLY_TO,
 )
+from warren.components.settings.rules.patch_releases import find_refused_by_patch_releases
 
 PREFIX = "accepted"
 """Begins the names of all scratch vhosts and users."""
@@ -42,7 +43,10 @@ def random_topologies(seed, count, version="4.3"):
     found = 0
     while found < count:
         with contextlib.suppress(SettingsError):
-            yield parse(_random_stack_values(chance, found, version), "dev")
+            settings = parse(_random_stack_values(chance, found, version), "dev")
+            if any(find_refused_by_patch_releases(settings)):
+                continue
+            yield settings
             found += 1
 
 

@@ -2,7 +2,6 @@
 
 STOCK_KEYS = {
     "heartbeat": ("rabbit", "heartbeat"),
-    "channel_max": ("rabbit", "channel_max"),
     "consumer_timeout": ("rabbit", "consumer_timeout"),
     "max_message_size": ("rabbit", "max_message_size"),
     "vm_memory_high_watermark.relative": ("rabbit", "vm_memory_high_watermark"),

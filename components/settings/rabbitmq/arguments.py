@@ -2,7 +2,7 @@
 
 Sources: `capabilities/0` of `rabbit_classic_queue`, `rabbit_quorum_queue` and `rabbit_stream_queue`
 (`queue_arguments`, `unsupported_policies`), the validators of `rabbit_policies` and the checks of
-`rabbit_amqqueue` (deps/rabbit/src), as RabbitMQ 4.3.6 answers them. What a broker refuses would fail the
+`rabbit_amqqueue` (deps/rabbit/src), as RabbitMQ 4.4.2 answers them. What a broker refuses would fail the
 topology Job in the middle of an `up`; what it silently ignores is an error here too, except for arguments
 that may be a plugin's.
 """
@@ -25,6 +25,9 @@ QUEUE_TYPES = ("classic", "quorum", "stream")
 
 MAX_TTL_MS = 315_360_000_000
 """RabbitMQ's longest TTL in milliseconds, ten years (`rabbit_misc:check_expiry`)."""
+
+MIN_SEGMENT_BYTES = 4096
+"""The smallest segment of a stream since RabbitMQ 4.3.8 (`MIN_STREAM_MAX_SEGMENT_SIZE`)."""
 
 _LARGEST = 2**63 - 1
 """The largest integer in a table of AMQP."""
@@ -51,6 +54,10 @@ def _check_short_string(value: object) -> str | None:
         if isinstance(value, str) and len(value.encode()) <= 255
         else "a string of up to 255 bytes"
     )
+
+
+def _check_tag(value: object) -> str | None:
+    return None if isinstance(value, str) and value else "the name of a tag in node_tags"
 
 
 def _check_boolean(value: object) -> str | None:
@@ -108,9 +115,11 @@ QUEUE_ARGUMENTS: Mapping[str, KeySpec] = {
     ),
     "x-delayed-retry-min": KeySpec(_expect_integer(1), ("quorum",), (4, 3)),
     "x-delayed-retry-max": KeySpec(_expect_integer(1), ("quorum",), (4, 3)),
+    "x-member-placement-tag": KeySpec(_check_tag, ("quorum",), (4, 4)),
     "x-max-age": KeySpec(_check_age, ("stream",)),
     "x-stream-max-segment-size-bytes": KeySpec(_expect_integer(0, 3_000_000_000), ("stream",)),
     "x-stream-filter-size-bytes": KeySpec(_expect_integer(16, 255), ("stream",)),
+    "x-stream-initial-offset": KeySpec(_expect_integer(0, 2**62 - 1), ("stream",), (4, 4)),
     "x-initial-cluster-size": KeySpec(_expect_integer(1), ("stream",)),
 }
 """Arguments of queues, but for x-queue-type, which is `type`."""
@@ -121,7 +130,7 @@ _KEYS_LIKE_ARGUMENTS = (
     "max-length-bytes", "max-in-memory-length", "max-in-memory-bytes", "queue-mode",
     "queue-version", "overflow", "delivery-limit", "consumer-disconnected-timeout", "max-age",
     "stream-max-segment-size-bytes", "stream-filter-size-bytes", "queue-leader-locator",
-    "delayed-retry-type", "delayed-retry-min", "delayed-retry-max",
+    "delayed-retry-type", "delayed-retry-min", "delayed-retry-max", "member-placement-tag",
 )  # fmt: skip
 """Keys of policies that have the values, queue types and series of the argument with `x-`."""
 

@@ -148,6 +148,7 @@ _POLICY_WITH_OPERATOR: Mapping[str, _Merge] = {
     "queue-version": _take_second,
     "delayed-retry-type": _take_second,
     "delayed-retry-min": max,
+    "member-placement-tag": _take_second,
     "target-group-size": max,
 }
 """Keys for which the lower value does not simply win (`merge_policy_value/3`)."""
@@ -159,6 +160,7 @@ _POLICY_WITH_ARGUMENT: Mapping[str, _Merge] = {
     "dead-letter-strategy": _take_second,
     "overflow": _take_first,
     "delayed-retry-type": _take_first,
+    "member-placement-tag": _take_first,
     "queue-leader-locator": _take_first,
     "queue-mode": _take_first,
 }

@@ -12,6 +12,8 @@ from functools import cache
 from importlib.resources import files
 from typing import Any
 
+from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES
+
 Version = tuple[int, ...]
 
 
@@ -29,6 +31,10 @@ class Release:
     version: Version
     keys: Mapping[int, Mapping[str, str | None]]
     plugins: Mapping[str, frozenset[str]]
+
+    @property
+    def series(self) -> str:
+        return "{}.{}".format(*self.version)
 
     def find_key(self, key: str) -> str | None:
         """Returns the key as the release declares it, such as `mqtt.listeners.ssl.$name`; None if it has
@@ -75,13 +81,15 @@ def load_releases() -> tuple[Release, ...]:
 
 def releases_since(series: Version) -> tuple[Release, ...]:
     """Returns the releases that may have what a series has: from its own or the last one before it, to the
-    newest.
+    first of a tested series.
 
-    Later ones count, since patch releases get keys of them.
+    Later ones count, since patch releases get keys of them. A tested series has its default image's data.
     """
     before = [release for release in load_releases() if release.version[:2] <= series]
     first = before[-1] if before else load_releases()[0]
-    return load_releases()[load_releases().index(first) :]
+    later = load_releases()[load_releases().index(first) :]
+    last = next((release for release in later if release.series in TESTED_SERIES), later[-1])
+    return later[: later.index(last) + 1]
 
 
 def _parse_release(data: Mapping[str, Any]) -> Release:

@@ -5,12 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
-from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.external import External
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import AMQP_1_0_SECTIONS, VhostShovel
-from warren.components.settings.rabbitmq.images import parse_image_release
-from warren.components.settings.values import is_ip_address, parse_major_minor
+from warren.components.settings.values import is_ip_address
 from warren.components.shared.argument_names import name_key
 from warren.components.shared.pending import Pending
 
@@ -81,13 +79,7 @@ def _may_have_wildcard(cluster: External) -> bool:
 def _find_older_image(settings: Settings, release: tuple[int, int, int]) -> str | None:
     """Returns a region's image that is known to be older than a release, without its digest."""
     brokers = (region.broker for region in settings.regions.values())
-    old = next((x for x in brokers if _is_older(x, release)), None)
+    old = next((x for x in brokers if x.is_older_than(release)), None)
     if old is not None and isinstance(old.image, Pending):
         return f"of RabbitMQ {old.version}"
     return None if old is None else old.image.partition("@")[0]
-
-
-def _is_older(broker: Broker, release: tuple[int, int, int]) -> bool:
-    if (pinned := parse_image_release(broker.image)) is not None:
-        return pinned < release
-    return parse_major_minor(broker.version) < release[:2]

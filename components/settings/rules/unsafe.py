@@ -1,4 +1,5 @@
-"""Declarations that would lose, misroute or leak messages, and whose meaning is not clear.
+"""Declarations that would lose, misroute or leak messages, and whose meaning is not clear; and those
+that RabbitMQ no longer accepts.
 
 They are no errors of the settings: a deployed stack may have them, and commands and failovers have to read
 that stack. `guards/unsafe.py` refuses them in every other update.
@@ -14,6 +15,7 @@ from warren.components.settings.rules.backup import find_unsaved_messages
 from warren.components.settings.rules.ignored import find_unsafe_declarations
 from warren.components.settings.rules.link_losses import find_lossy_links, find_lossy_shovels
 from warren.components.settings.rules.load_balancers import find_unsafe_load_balancers
+from warren.components.settings.rules.patch_releases import find_refused_by_patch_releases
 from warren.components.settings.rules.primary_links import find_fixed_sources
 from warren.components.settings.rules.replication import find_unsafe_exclusions
 from warren.components.settings.rules.restrictions import find_unsafe_ingresses, find_unsafe_logins
@@ -33,6 +35,7 @@ _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
     find_excess_rights,
     find_unsaved_messages,
     find_unsafe_exclusions,
+    find_refused_by_patch_releases,
 )
 
 _TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = (

@@ -27,6 +27,7 @@ class _ChangedDefault:
         key: the setting under `broker.configuration`, or the key of rabbitmq.conf, that overrides it.
         old_value: the setting's value that keeps the old behaviour; None if it is only reported.
         plugin: without this plugin, the change has no effect.
+        backend: likewise, without this backend of logins.
     """
 
     since: tuple[int, ...]
@@ -34,6 +35,7 @@ class _ChangedDefault:
     key: str = ""
     old_value: int | None = None
     plugin: str = ""
+    backend: str = ""
 
 
 _PERMIT = "deprecated_features.permit"
@@ -98,6 +100,14 @@ _CHANGES = (
         PERMIT_GLOBAL_QOS,
     ),
     _ChangedDefault((4, 3), "consumer_timeout no longer applies to classic queues and streams"),
+    _ChangedDefault(
+        (4, 4),
+        "OAuth 2 logins fail if the provider's discovery names another issuer, or an endpoint without HTTPS; "
+        "to allow that, write auth_oauth2.discovery.verify_issuer or verify_https_endpoints: false under "
+        "broker.configuration.additional",
+        "auth_oauth2.discovery.verify_issuer",
+        backend="oauth2",
+    ),
 )
 
 
@@ -119,12 +129,14 @@ def keep_old_defaults(version: str, broker: JsonObject, notes: Notes) -> None:
     # A tag such as 3.8 is the series' latest release.
     old = tuple(int(part or 999) for part in release.groups())
     new = parse_major_minor(broker.get("version") or choose_series(broker.get("image")))
+    backends = broker.get("authentication", {}).get("backends", ())
     for change in _CHANGES:
         configuration = broker.get("configuration", {})
         if (
             not old < change.since <= new
             or change.key in (*configuration, *configuration.get("additional", ()))
             or (change.plugin and change.plugin not in broker.get("plugins", ()))
+            or (change.backend and change.backend not in backends)
         ):
             continue
         text = f"since RabbitMQ {'.'.join(map(str, change.since))}, {change.text}"

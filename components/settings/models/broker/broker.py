@@ -33,7 +33,11 @@ from warren.components.settings.models.broker.service import (
     validate_keys_of_type,
 )
 from warren.components.settings.rabbitmq.exchange_types import EXCHANGE_PLUGINS
-from warren.components.settings.rabbitmq.images import Image, parse_image_series
+from warren.components.settings.rabbitmq.images import (
+    Image,
+    parse_image_release,
+    parse_image_series,
+)
 from warren.components.settings.rabbitmq.plugins import (
     DEFAULT_PLUGINS,
     DEFAULT_PLUGINS_SINCE_4_1,
@@ -251,6 +255,12 @@ class Broker(Model):
     def is_at_least(self, major: int, minor: int) -> bool:
         """Returns whether the image's series is the given one or newer."""
         return parse_major_minor(self.version) >= (major, minor)
+
+    def is_older_than(self, release: tuple[int, int, int]) -> bool:
+        """Returns whether the image is known to be older. One that names no patch release may be any."""
+        if (pinned := parse_image_release(self.image)) is not None:
+            return pinned < release
+        return not self.is_at_least(*release[:2])
 
 
 def _validate_release(broker: Broker) -> Iterator[Finding]:

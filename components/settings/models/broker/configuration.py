@@ -47,6 +47,7 @@ OWN_KEYS = (
     "management.disable_basic_auth",
     "management.disable_stats",
     "management.listener",
+    "management.listeners",
     "management.load_definitions",
     "management.oauth_disable_basic_auth",
     "management.path_prefix",
@@ -55,6 +56,7 @@ OWN_KEYS = (
     "management_agent.disable_metrics_collector",
     "max_message_size",
     "prometheus.authentication",
+    "prometheus.listeners",
     "prometheus.path",
     "prometheus.ssl",
     "prometheus.tcp",
@@ -63,6 +65,7 @@ OWN_KEYS = (
     "queue_master_locator",
     "queue_types",
     "raft.data_dir",
+    "runtime_parameters.global.max_value_size",
     "ssl_allow_poodle_attack",
     "ssl_cert_login_from",
     "ssl_options",
@@ -104,6 +107,8 @@ _REFUSAL_REASONS = {
         ("raft.data_dir", "stream.data_dir"),
         "the brokers' volume is at RabbitMQ's default directory; remove the key",
     ),
+    "runtime_parameters.global.max_value_size": "warren keeps its declarations in global parameters, and "
+    "sets this limit to fit them; remove the key",
     "log.console.level": "warren sets this key; write configuration.log_level instead",
     "log": "warren sets where brokers log: to the console alone, which Kubernetes collects; remove the key",
 }
@@ -273,7 +278,8 @@ def _find_unknown_keys(
     series or, in a series between two known ones, if it is a known key misspelt.
     """
     series = parse_major_minor(version)
-    candidates, newest = releases_since(series), load_releases()[-1]
+    candidates = releases_since(series)
+    newest = candidates[-1]
     later = isinstance(image, Pending) or (parse_image_release(image) or series) > newest.version
     covered = candidates[0].version[:2] == series
     for key in additional:
@@ -287,4 +293,9 @@ def _find_unknown_keys(
         ]
         alike = [name for name in names if name.count(".") == key.count(".")]
         misspelt = bool(difflib.get_close_matches(key, alike, n=1, cutoff=_MISSPELLING_CUTOFF))
-        yield key, not later and (covered or misspelt), suggest_similar(key, names)
+        hint = suggest_similar(key, names)
+        for release in load_releases():
+            if release.version > newest.version and release.find_key(key):
+                hint = f"; it came with {release.series}, so upgrade or remove it"
+                break
+        yield key, not later and (covered or misspelt), hint

@@ -54,12 +54,13 @@ OPERATOR_POLICY_KEYS = (
     "max-in-memory-length",
     "max-length",
     "max-length-bytes",
+    "member-placement-tag",
     "message-ttl",
     "overflow",
     "queue-version",
     "target-group-size",
 )
-"""Keys with an `operator_policy_validator` (`rabbit_policies`, `rabbit_quorum_queue`, RabbitMQ 4.3.6)."""
+"""Keys with an `operator_policy_validator` (`rabbit_policies`, `rabbit_quorum_queue`, RabbitMQ 4.4.2)."""
 
 
 class OperatorPolicy(Model):

@@ -27,6 +27,7 @@ def broker(image: str, *keys: str) -> Broker:
         ("rabbitmq:4.3", "deprecated_features.permit.transient_nonexcl_queues"),
         ("rabbitmq:4.3", "tcp_listen_options.backlog"),  # from a part that schemas share
         ("rabbitmq:4.3", "max_channels_per_connection"),
+        ("rabbitmq:4.4", "policies.max_name_length"),
         # It came with a patch release of 4.0, later than the one that warren knows.
         ("rabbitmq:4.0", "management.delegate_count"),
         ("rabbitmq:4.2", "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration"),
@@ -43,6 +44,8 @@ def test_a_key_that_the_series_has_is_accepted(image: str, key: str) -> None:
         ("rabbitmq:4.3", "federation.shutdown.timeout"),
         ("rabbitmq:4.3.5-management", "federation.shutdown.timeout"),
         ("rabbitmq:4.0", "federation.shutdown.timeout"),
+        # Of a later series.
+        ("rabbitmq:4.3.9", "policies.max_name_length"),
         # A known key, misspelt.
         ("rabbitmq:4.2", "net_tick_time"),
     ],
@@ -57,6 +60,7 @@ def test_a_key_is_refused_where_it_is_certain_to_be_unknown(image: str, key: str
     [
         ("rabbitmq:4.1", "federation.shutdown.timeout"),  # 4.1.8 has it
         ("rabbitmq:4.5", "net_tick_time"),
+        ("rabbitmq:4.3.99", "policies.max_name_length"),
         ("rabbitmq:4.4.99-management", "net_tick_time"),
     ],
 )
@@ -64,6 +68,19 @@ def test_a_key_that_a_release_may_have_warns(image: str, key: str) -> None:
     ((loc, text),) = broker(image, key).warnings
     assert loc == ("configuration", "additional", key)
     assert "warren does not know this key" in text
+
+
+@pytest.mark.parametrize(
+    "key",
+    [
+        "management.listeners.tcp.1",
+        "prometheus.listeners.tcp.1",
+        "runtime_parameters.global.max_value_size",
+    ],
+)
+def test_a_key_of_4_4_does_not_undo_what_warren_sets(key: str) -> None:
+    with pytest.raises(ValidationError, match=r"warren .*sets"):
+        broker("rabbitmq:4.4", key)
 
 
 def test_a_key_of_a_plugin_that_is_off_names_the_plugin() -> None:
