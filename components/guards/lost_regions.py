@@ -212,7 +212,11 @@ class LostRegion(Place):
             # With the option `urn`, the SDK looks the kept resource up once the properties are known.
             options = self.leave_out(args).opts.merge(pulumi.ResourceOptions(urn=urn))
             after = {"kept_urn": drop_dependencies(self.keep_resource(urn, state).urn)}
-            return _Result(after if is_chart else {**args.props, **after}, options)
+            if is_chart:
+                return _Result(after, options)
+            # Some CLIs give a placeholder no outputs. The SDK then takes the look-up's properties.
+            _, deployed = self.describe_object(args.type_, args.name, urn, state) or (None, {})
+            return _Result({**args.props, **deployed, **after}, options)
         skipping = args.opts.merge(build_skipping_options())
         return _Result(args.props, replace_provider(skipping, self.provider))
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 from unittest import mock
 
 from warren.components.state import deployed
-from warren.components.state.unfinished import guess_unfinished, parse_unfinished
+from warren.components.state.unfinished import parse_unfinished
 
 FIRST = {"primary": "east", "standby": ["west"]}
 LOST = {"primary": "west", "standby": ["east"], "epoch": 2, "lost": ["east"]}
@@ -46,15 +46,8 @@ def give_up_east(program):
 
 
 def run_without_export(before, program):
-    """Runs the next update as if `pulumi stack export` had failed."""
-
-    def read_state(read=deployed.read_state):
-        state = read()
-        unfinished = guess_unfinished(state.outputs, "no login")
-        return replace(state, unfinished=unfinished, records={}, application_objects=[])
-
-    with mock.patch.object(deployed, "read_state", read_state):
-        return before.prepare_next().run(program)
+    """Runs the next update while `pulumi stack export` fails, both without secrets and with them."""
+    return before.prepare_next(failing_exports=2).run(program)
 
 
 def run_after(before, program, **export):

@@ -301,6 +301,17 @@ def test_an_object_of_a_region_that_is_given_up_keeps_its_outputs_and_its_secret
         assert update.exported["secret"] == first.exported["secret"]
 
 
+def test_an_unfinished_object_has_its_deployed_outputs_and_not_those_that_wait():
+    more = f"""
+login = kubernetes.core.v1.Secret("login", string_data=dict(text="first"), opts={PREPARED})
+pulumi.export("text", login.string_data["text"])
+"""
+    first = deploy(write_program(FIRST, more))
+    failed = [{"urn": find_urn(first, "login"), "initErrors": ["cancelled"]}]
+    lost = run_after(first, write_program(LOST, more.replace("first", "new")), resources=failed)
+    assert reveal_secrets(lost.exported["text"]) == "first"
+
+
 def test_an_object_that_the_program_only_reads_keeps_its_outputs():
     more = f"""
 web = kubernetes.core.v1.Service.get("web", "shop/web", opts={PREPARED})

@@ -1,4 +1,8 @@
-"""Runs one program after another on the same state, with Pulumi's URNs and mocks for the providers."""
+"""Runs one program after another on the same state, with Pulumi's URNs and mocks for the providers.
+
+Reads are those of Pulumi's CLI 3.271.0 to 3.274.0: a placeholder gets no outputs, and only an export of the
+state has its inputs.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +10,8 @@ import difflib
 import functools
 import json
 import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from unittest import mock
@@ -14,15 +20,20 @@ from pulumi.runtime import MockCallArgs, MockResourceArgs
 from pulumi.runtime.proto import resource_pb2
 
 from tests.support.refactorings import PRELUDE
+from warren.components.shared import sdk_internals
 from warren.components.shared.document_compression import unpacked
 from warren.components.shared.engine_protocol import LOST_CONTEXT, READ_STATE
+from warren.components.state import deployed
+from warren.components.state.export import ExportError
+from warren.components.state.placeholders import read_placeholder
+from warren.components.state.resources import Urn
 from warren.plan.comparison.ignore_changes import apply_ignore_changes
 from warren.plan.sdk import program as runner
 from warren.plan.sdk.monitor import Monitor, Registration, RegistrationResult
 from warren.plan.sdk.structs import from_struct, to_struct
 from warren.project.project import read_project
 from warren.testing.mocks import Mocks
-from warren.values import reveal_secrets, value_at
+from warren.values import SECRET_SIGNATURE, SIGNATURE, is_secret, reveal_secrets, value_at
 
 
 @dataclass
@@ -30,10 +41,11 @@ class Update:
     """An update, and the state that it leaves.
 
     Attributes:
-        before: the outputs that the last update has left, by URN.
+        before: the outputs that the last update has left, by URN; of a placeholder, its inputs.
         earlier: the last update's registrations, by URN.
         stacks: the outputs of other stacks.
         failing: the names of the Jobs that fail.
+        failing_exports: how many calls of `pulumi stack export` fail before one works.
         renewed: the text of each certificate that the update does not hold; by default the mocks'.
         aliases: the deployed URN that each resource names as an alias.
         hooked: the URNs of the resources with a hook before their creation, which only Pulumi runs.
@@ -47,6 +59,7 @@ class Update:
     earlier: dict[str, Registration] = field(default_factory=dict)
     stacks: dict = field(default_factory=dict)
     failing: tuple[str, ...] = ()
+    failing_exports: int = 0
     renewed: str = ""
     is_preview: bool = False
     exported: dict = field(default_factory=dict)
@@ -94,20 +107,67 @@ class Update:
                 return {}
             found = self.registered.get(urn)
             id_ = Mocks().make_id(found.type, found.name) if found and found.custom else ""
-            return {"urn": urn, "id": id_, "state": self.outputs[urn]} | self.external.get(urn, {})
+            state = {} if urn in self.external else self.outputs[urn]
+            return {"urn": urn, "id": id_, "state": state} | self.external.get(urn, {})
         if token != READ_STATE:
             self.asked.append(token)
             return Mocks().call(MockCallArgs(token, arguments, ""))[0]
-        return {"outputs": {urn: self.describe_deployed(urn) for urn in self.before}}
+        resources = {urn: self.describe_deployed(urn) for urn in self.before}
+        if sdk_internals.is_run_by_pulumi():
+            resources = {urn: {"outputs": one["outputs"]} for urn, one in resources.items()}
+        return {"outputs": resources}
+
+    def export_deployment(self, _stack: str, _seconds: int, *, with_secrets: bool) -> dict:
+        if self.failing_exports:
+            self.failing_exports -= 1
+            raise ExportError("no login")
+        resources = [
+            {"urn": urn, "type": Urn.parse(urn).types[-1], **self.describe_deployed(urn)}
+            for urn in self.before
+        ]
+        text = json.dumps({"resources": resources})
+        return (
+            reveal_secrets(json.loads(text))
+            if with_secrets
+            else json.loads(text, object_hook=_encrypt)
+        )
+
+    @contextmanager
+    def _choose_engine(self) -> Iterator[None]:
+        """Reads the state as under Pulumi, which alone has placeholders and exports, if those matter."""
+        read = deployed.read_state
+
+        def read_state() -> deployed.DeployedState | None:
+            with mock.patch.object(sdk_internals, "is_run_by_pulumi", lambda: True):
+                return read()
+
+        if self.failing_exports or any(map(self._is_placeholder, self.before)):
+            with mock.patch.multiple(
+                deployed, read_state=read_state, export_deployment=self.export_deployment
+            ):
+                yield
+        else:
+            yield
+
+    def _is_placeholder(self, urn: str) -> bool:
+        metadata = reveal_secrets(self.before[urn].get("metadata"))
+        return urn not in self.earlier and bool(read_placeholder({"metadata": metadata}))
 
     def describe_deployed(self, urn):
         if (old := self.earlier.get(urn)) is None:
-            read = self.earlier_external.get(urn)
+            read = self.earlier_external.get(urn, {})
+            if self._is_placeholder(urn):
+                inputs = self.before[urn]
+                return {"custom": True, "external": True, "inputs": inputs, "outputs": {}, **read}
             return {"outputs": self.before[urn]} | (
                 {"custom": True, "external": True, **read} if read else {}
             )
+        # Pulumi's Kubernetes provider keeps a copy of the inputs among the outputs.
+        has_copy = (
+            old.custom and old.type.startswith("kubernetes:") and sdk_internals.is_run_by_pulumi()
+        )
         return {
-            "outputs": self.before[urn],
+            "outputs": self.before[urn] | ({"__inputs": old.inputs} if has_copy else {}),
             "custom": old.custom,
             "id": Mocks().make_id(old.type, old.name),
             "inputs": old.inputs,
@@ -239,17 +299,21 @@ class Update:
                 provider = request.provider.rpartition("::")[0]
                 update.external[urn] = {"id": request.id, "provider": provider}
                 update.outputs[urn] = from_struct(request.properties)
-                return resource_pb2.ReadResourceResponse(urn=urn, properties=request.properties)
+                return resource_pb2.ReadResourceResponse(urn=urn)
 
             def RegisterResourceOutputs(self, request):  # noqa: N802
                 update.outputs[request.urn] = from_struct(request.outputs)
                 return super().RegisterResourceOutputs(request)
 
-        with mock.patch.object(runner, "Monitor", Recorder):
+        with mock.patch.object(runner, "Monitor", Recorder), self._choose_engine():
             ran = runner.run_program(project, self, dry_run=dry_run)
         self.exported = ran.outputs
         self.warnings = list(ran.warnings)
         return self
+
+
+def _encrypt(value: dict) -> dict:
+    return {SIGNATURE: SECRET_SIGNATURE, "ciphertext": "v1:"} if is_secret(value) else value
 
 
 @functools.cache
