@@ -30,6 +30,7 @@ from warren.components.state.format_check import check_state_format
 from warren.components.state.ownership import is_own_resource, may_be_own
 from warren.components.state.placeholders import (
     fill_placeholders,
+    has_empty_placeholder,
     has_only_own_data,
     read_placeholder,
 )
@@ -239,7 +240,9 @@ def read_state() -> DeployedState | None:
         deployment = {}
         failure = str(error) or "it gave no reason"
     # The engine tells only outputs, and this export has the secrets among the inputs encrypted.
-    state = (None if fill_placeholders(deployment) else _ask_engine(stack)) or export_state(stack)
+    state = None if fill_placeholders(deployment) else _ask_engine(stack)
+    if state is None or (failure and has_empty_placeholder(state.outputs, state.others)):
+        state = export_state(stack)
     if failure:
         return replace(state, unfinished=guess_unfinished(state.outputs, failure))
     unfinished = parse_unfinished(deployment, state.outputs)

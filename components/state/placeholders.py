@@ -6,14 +6,21 @@ again.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
 import pulumi
 
 from warren.components.shared.kubernetes.workload import INSTANCE
-from warren.components.state.application_objects import ApplicationObject
-from warren.components.state.resources import RELEASE, read_fields, read_instance, read_property
+from warren.components.state.application_objects import ApplicationObject, OtherResources
+from warren.components.state.resources import (
+    RELEASE,
+    Urn,
+    read_fields,
+    read_instance,
+    read_property,
+)
 
 POSTPONED = "warren.dev/postponed"
 """The annotation of a placeholder, with one of the two values below."""
@@ -30,6 +37,9 @@ APPLICATION = "warren.dev/application"
 
 _OWN_DATA = "warren.dev/own-data"
 """The annotation of a placeholder whose `data` has only the entries that its resource has applied."""
+
+_COMPONENT = re.compile(r"kubernetes:(helm\.sh/v\d:Chart|(yaml|kustomize)(/v\d)?:\w+)")
+"""The types of the package's components, which need not have outputs."""
 
 Placeholder = tuple[str, dict[str, Any]]
 """The ID and the properties with which a placeholder is read."""
@@ -63,6 +73,16 @@ def fill_placeholders(deployment: Mapping[str, Any]) -> bool:
     for resource in empty:
         resource["outputs"] = resource["inputs"]
     return bool(empty)
+
+
+def has_empty_placeholder(own: Mapping[str, Mapping[str, Any]], others: OtherResources) -> bool:
+    """Returns whether the engine has told a Kubernetes object without outputs, which only a read leaves."""
+    return any(
+        not (own[urn] if urn in own else others.read_outputs(urn))
+        for urn in (*own, *others.readers)
+        if (type_ := Urn.parse(urn).types[-1]).startswith("kubernetes:")
+        and not _COMPONENT.fullmatch(type_)
+    )
 
 
 def describe_placeholder(type_: str, deployed: Mapping[str, Any], kind: str) -> Placeholder:
