@@ -55,7 +55,6 @@ def parse_settings(project: Project, read_series: SeriesReader | None = None) ->
     """Like `validate_settings`, for the `warren:` keys alone. `plan --against` runs it on another commit."""
     from warren.components.settings import SettingsError, parse
     from warren.components.settings.load import PREFIX
-    from warren.components.settings.series import keep_stack_series
 
     if project.unreadable_keys:
         return None  # the program checks them after pulumi has decrypted them
@@ -64,9 +63,12 @@ def parse_settings(project: Project, read_series: SeriesReader | None = None) ->
         for key, value in project.config.items()
         if key.startswith(f"{PREFIX}:") and not key.startswith(GIVEN)
     }
+    if read_series is not None:
+        from warren.components.settings.series import keep_stack_series  # 0.11.0 has none
+
+        values = keep_stack_series(values, read_series)
     try:
-        kept = keep_stack_series(values, read_series) if read_series else values
-        return parse(kept, project.stack, project.name)
+        return parse(values, project.stack, project.name)
     except SettingsError as error:
         remedy = " ".join([*project.list_notices(), "Nothing was changed."])
         raise WarrenError(str(error), remedy, exit_code=2) from None
