@@ -9,6 +9,7 @@ from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.mistakes import THREE, TO_ONE, Newcomer
 from tests.pulumi.own_labs import start_site  # noqa: F401
+from tests.support.series import IMAGE
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
@@ -66,7 +67,7 @@ def test_a_late_node_a_wrong_image_a_wrong_password_and_a_kept_queue_are_named(s
     assert "`placement.node_selector`" in deploy_without_a_node_for_three_minutes(user)
     with user.keep_messages():
         pods = user.list_pods()
-        with user.start_update(image="lab.local/rabbitmq:4.3.66"):
+        with user.start_update(image=f"{IMAGE}.66"):
             poll_until(lambda: "correct `image`" in user.stack.warren("status", fails=None))
         user.last_lines = WRONG_PASSWORD
         assert "Login was refused" in user.update(fails=True)
