@@ -18,7 +18,10 @@ import pika
 
 from tests.brokers.image import build_command, compile_application, compile_plugin, unpack_image
 from tests.brokers.waiting import SECONDS, wait_until
-from warren.lab.images import DEFAULT_RABBITMQ
+from warren.lab.images import DEBIAN_SERIES, DEFAULT_RABBITMQ
+
+RELEASE = os.environ.get("WARREN_PLUGIN_OF")
+"""A commit whose plugin the brokers run, to see that a test finds a fault that it had."""
 
 HOST = "127.0.0.1"
 LISTENERS = {
@@ -93,7 +96,8 @@ class Broker:
             "mqtt.durable_queue_type": "quorum",
             "quorum_queue.wal_max_size_bytes": str(32 * 2**20),
         }
-        self.series, self.has_watchdog = DEFAULT_RABBITMQ, False
+        self.series: str | None = None
+        self.has_watchdog = False
         self.environment: dict[str, str] = {}
         self._epmd, self._process = epmd, None
 
@@ -106,6 +110,9 @@ class Broker:
         return pika.ConnectionParameters(HOST, self.ports["amqp"], vhost, heartbeat=0, **patience)
 
     def start(self) -> None:
+        # An earlier release's plugin knows no later series.
+        is_earlier = self.release not in (None, RELEASE)
+        self.series = self.series or (DEBIAN_SERIES if is_earlier else DEFAULT_RABBITMQ)
         shutil.rmtree(self.directory / "plugins", ignore_errors=True)
         plugin = compile_plugin(self.release, watchdog=self.has_watchdog)
         for modules in (plugin, compile_application("warren_agent")):

@@ -108,7 +108,8 @@ class Cluster:
         url = "/api/" + "/".join(quote(part, safe="") for part in path)
         connection = http.client.HTTPConnection(HOST, self.broker.ports["http"], timeout=SECONDS)
         with contextlib.closing(connection):
-            connection.request(method, url, None if body is None else json.dumps(body), headers)
+            content = body if isinstance(body, bytes | None) else json.dumps(body)
+            connection.request(method, url, content, headers)
             response = connection.getresponse()
             return response.status, json.loads(response.read() or "null")
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import itertools
 import json
-import os
 import shutil
 import time
 import uuid
@@ -13,7 +12,7 @@ from collections.abc import Generator
 from pathlib import Path
 from typing import Any
 
-from tests.brokers.broker import HOST, Broker
+from tests.brokers.broker import HOST, RELEASE, Broker
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.waiting import wait_for_value, wait_until
@@ -24,9 +23,6 @@ from warren.components.link_definitions.replication import (
 )
 from warren.components.link_definitions.roles import define_latest_only_queue
 from warren.components.settings.models.links.replication import VHOST
-
-RELEASE = os.environ.get("WARREN_PLUGIN_OF")
-"""A commit whose plugin the brokers run, to see that a test finds a fault that it had."""
 
 CONVERTING = "converting"
 """A vhost of this name has `convert_classic_queues`."""

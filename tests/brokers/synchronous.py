@@ -81,7 +81,9 @@ def is_accepted(region, protocol) -> bool:
         assert protocol == "mqtt3", "only MQTT 3 has no answer but to close the connection"
         return False
     except AssertionError as error:
-        assert protocol == "stomp" and "no standby" in str(error), error
+        # RabbitMQ 4.4 closes the connection without a frame.
+        expected = "no standby" if region.broker.series == "4.3" else "b''"
+        assert protocol == "stomp" and expected in str(error), error
         return False
     return answer in ("accepted", "Success", "confirmed")
 

@@ -186,7 +186,10 @@ def test_added_changed_and_removed_objects_reach_the_standby(regions):
     for path in (("exchanges", "/", "old"), ("policies", "/", "old"), ("users", "old")):
         assert standby.get(*path) is None
     for name in ("new", "stays"):
-        user, original = standby.get("users", name), primary.get("users", name)
+        user, original = (
+            next(one for one in region.get("definitions")["users"] if one["name"] == name)
+            for region in (standby, primary)
+        )
         assert (user["password_hash"], user["tags"]) == (original["password_hash"], [])
         assert user["limits"]["max-connections"] == 0
         assert standby.get("permissions", "/", name) == primary.get("permissions", "/", name)

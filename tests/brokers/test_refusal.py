@@ -6,11 +6,10 @@ import pika
 import pytest
 from paho.mqtt import client as mqtt
 
-from tests.brokers.broker import HOST
+from tests.brokers.broker import HOST, RELEASE
 from tests.brokers.cluster import make_bodies
 from tests.brokers.ledger import Ledger
 from tests.brokers.oracle.amqp10 import publish_settled
-from tests.brokers.regions import RELEASE
 from tests.brokers.synchronous import (
     BRIEF,
     PROTOCOLS,

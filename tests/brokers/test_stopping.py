@@ -6,8 +6,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pika
 import pytest
 
+from tests.brokers.broker import RELEASE
 from tests.brokers.preloading import add_preload
-from tests.brokers.regions import RELEASE, Region, Regions
+from tests.brokers.regions import Region, Regions
 from tests.brokers.waiting import SECONDS, wait_until
 
 QUEUE = "orders"

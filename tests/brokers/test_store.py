@@ -4,8 +4,8 @@ import contextlib
 
 import pytest
 
-from tests.brokers.broker import ErlangError
-from tests.brokers.regions import RELEASE, Region, Regions
+from tests.brokers.broker import RELEASE, ErlangError
+from tests.brokers.regions import Region, Regions
 from tests.brokers.waiting import wait_until
 
 _START_MEMBER = """

@@ -63,15 +63,15 @@ def test_standby_keeps_all_that_a_primary_at_its_size_limit_has(pair, log, plann
 
 
 def test_new_primary_returns_to_its_size_limit_once_its_stream_has_grown(pair, log):
-    limits = {"max_length_bytes": 15_000, "stream_max_segment_size_bytes": 3000}
+    limits = {"max_length_bytes": 20_480, "stream_max_segment_size_bytes": 4096}
     pair.primary.declare(log.name, queue_type="stream", **limits)
     log.publish(pair.primary, make_bodies("m", 100, 100))
     pair.switch_over()
-    assert pair.primary.evaluate(_READ_LIMIT, Name=log.name) > 15_000
+    assert pair.primary.evaluate(_READ_LIMIT, Name=log.name) > 20_480
 
     def has_returned() -> bool:
         log.publish(pair.primary, [bytes(3000)])
-        return pair.primary.evaluate(_READ_LIMIT, Name=log.name) == 15_000
+        return pair.primary.evaluate(_READ_LIMIT, Name=log.name) == 20_480
 
     wait_until(has_returned)
     assert read_bounds(log, pair.primary)[0] > 0

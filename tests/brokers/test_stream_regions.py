@@ -49,7 +49,7 @@ def list_mismatches(region: Region) -> list[str] | None:
 def test_full_segments_move_no_offset_and_keep_what_clients_have_stored(tmp_path, log):
     with run_regions(tmp_path, east=1, west=3) as regions:
         east, west = regions.all
-        east.declare(log.name, queue_type="stream", stream_max_segment_size_bytes=2000)
+        east.declare(log.name, queue_type="stream", stream_max_segment_size_bytes=4096)
         log.publish(east, first := make_bodies("first", 10), producer="meter")
         log.store_after(east, first[4])
         for number in range(10):
@@ -70,7 +70,7 @@ def test_each_member_of_a_standbys_stream_keeps_what_the_primary_has_through_res
     with run_regions(tmp_path, east=1, west=3) as regions:
         east, west = regions.all
         west.wait_for_voters()
-        limits = {"max_length_bytes": 20_000, "stream_max_segment_size_bytes": 3000}
+        limits = {"max_length_bytes": 24_000, "stream_max_segment_size_bytes": 4096}
         east.declare(log.name, queue_type="stream", **limits)
 
         def publish(turns: range) -> None:
@@ -106,7 +106,7 @@ def test_member_that_has_missed_a_raised_limit_is_started_again(tmp_path, log):
     with run_regions(tmp_path, east=1, west=3) as regions:
         east, west = regions.all
         west.wait_for_voters()
-        limits = {"max_length_bytes": 20_000, "stream_max_segment_size_bytes": 3000}
+        limits = {"max_length_bytes": 24_000, "stream_max_segment_size_bytes": 4096}
         east.declare(log.name, queue_type="stream", **limits)
         log.publish(east, [b"first"])
         west.wait_for_streams(east)

@@ -17,7 +17,7 @@ from tests.pulumi.team import STACK, Team
 from tests.releases import BASELINE, COMMITS
 from tests.support.dev import skip_deregistration
 from warren.clients.objects import ObjectRef
-from warren.lab.images import DEFAULT_RABBITMQ
+from warren.lab.images import DEBIAN_SERIES
 from warren.lab.restic import RESTIC
 
 UP = "pulumi up --yes --skip-preview"
@@ -57,7 +57,7 @@ class ReleasedTeam(Team):
         )
         self.run(f"git checkout -q {COMMITS[BASELINE]} && pulumi stack init {STACK}")
         self.run("pulumi config set --secret warren:backup-password 'of the test'")
-        self.lab.up(regions, [DEFAULT_RABBITMQ, RESTIC.tag])
+        self.lab.up(regions, [DEBIAN_SERIES, RESTIC.tag])
         self.run(f"{UP} && {STATUS} --wait")
         self.read_outputs()
         create_volumes(self)

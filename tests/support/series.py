@@ -2,12 +2,18 @@
 
 from typing import Any
 
+import pytest
 import yaml
 
 from tests.support.paths import DEV_FILE
-from warren.lab.images import DEFAULT_RABBITMQ
+from warren.lab.images import DEBIAN_SERIES, DEFAULT_RABBITMQ
 
 IMAGE = f"lab.local/rabbitmq:{DEFAULT_RABBITMQ}"
+
+needs_newer_series = pytest.mark.skipif(
+    DEFAULT_RABBITMQ == DEBIAN_SERIES,
+    reason="skipped: RabbitMQ 4.4 is not tested, since WARREN_RABBITMQ names no archive of it",
+)
 
 
 def fit_to_series(config: dict[str, Any], series: str = DEFAULT_RABBITMQ) -> dict[str, Any]:

@@ -15,14 +15,14 @@ from pathlib import Path
 
 import pika
 
-from tests.brokers.broker import HOST
+from tests.brokers.broker import HOST, RELEASE
 from tests.brokers.changes.stacks import CHOICES, USER, Stack
 from tests.brokers.cluster import Cluster
 from tests.brokers.image import ROOT, build_command, unpack_image
 from tests.brokers.link import Link
 from tests.brokers.links.certificates import Authority
 from tests.brokers.links.linked import CONTEXT, configure_brokers
-from tests.brokers.regions import RELEASE, Region, Regions
+from tests.brokers.regions import Region, Regions
 from tests.brokers.waiting import wait_for_value, wait_until
 from warren.components.link_definitions import Upstream, build_link_definitions
 from warren.components.link_definitions.stack import build_link_context

@@ -34,7 +34,7 @@ _FORGET = """
 [rabbit_vhost:delete(Vhost, <<"test">>) || Vhost <- rabbit_vhost:list_names()],
 [rabbit_runtime_parameters:clear_global(Name, <<"test">>)
  || Parameter <- rabbit_runtime_parameters:list_global(), Name <- [proplists:get_value(name, Parameter)],
-    lists:prefix("warren_", atom_to_list(Name))], ok
+    lists:prefix("warren_", rabbit_data_coercion:to_list(Name))], ok
 """
 _READ_RING = """
 {ok, Ring} = rabbit_exchange_type_consistent_hash:ring_state(Vhost, Name),

@@ -201,8 +201,9 @@ def test_policymaker_declares_no_direct_link_into_warrens_vhost(broker, componen
     login = ("outsider", sign_token(broker, tag="policymaker"))
 
     def declare(vhost):
-        uri = f"amqp:///{quote(vhost)}"
-        shovel = {"src-uri": uri, "src-queue": "taken", "dest-uri": f"amqp:///{SHOP}"}
+        # From RabbitMQ 4.4 on, only an administrator may leave the login out.
+        uri, own = (f"amqp://{':'.join(login)}@/{quote(one)}" for one in (vhost, SHOP))
+        shovel = {"src-uri": uri, "src-queue": "taken", "dest-uri": own}
         body = {"value": shovel if component == "shovel" else {"uri": uri}}
         return call_api(broker, login, "PUT", "parameters", component, SHOP, "link", body=body)
 

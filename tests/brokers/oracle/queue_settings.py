@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from warren.lab.images import DEFAULT_RABBITMQ
+
 HOUR = 3_600_000
 DAY = 24 * HOUR
 EXPIRY = HOUR
@@ -14,6 +16,10 @@ QUEUE_TTL = 30 * DAY
 OWN_EXCHANGE = "the queue's own dead-letter exchange"
 
 Cases = dict[str, tuple[Any, ...]]
+
+_HAS_NEWER_KEYS = DEFAULT_RABBITMQ != "4.3"
+_PLACEMENT: Cases = {"member-placement-tag": ("zone",)} if _HAS_NEWER_KEYS else {}
+_START: Cases = {"stream-initial-offset": (0, 1000)} if _HAS_NEWER_KEYS else {}
 
 _LOCATOR: Cases = {"queue-leader-locator": ("client-local", "balanced")}
 _CONSUMERS: Cases = {
@@ -27,6 +33,7 @@ _CONSUMERS: Cases = {
 _QUORUM: Cases = {
     **_LOCATOR,
     **_CONSUMERS,
+    **_PLACEMENT,
     "dead-letter-exchange": (OWN_EXCHANGE,),
     "dead-letter-routing-key": ("dead", "größe/%"),
     "dead-letter-strategy": ("at-least-once", "at-least-once", "at-least-once", "at-most-once"),
@@ -45,7 +52,7 @@ _STREAM: Cases = {
     **_FILTER,
     "max-age": ("7D", "1Y"),
     "max-length-bytes": (2**30, 2**40),
-    "stream-max-segment-size-bytes": (1000, 2**20),
+    "stream-max-segment-size-bytes": (4096, 2**20),
     "initial-cluster-size": (1, 3),
 }
 _WITHOUT_EFFECT: Cases = {"alternate-exchange": ("amq.fanout",), "queue-version": (2,)}
@@ -58,19 +65,19 @@ ARGUMENTS: dict[str, Cases] = {
         "single-active-consumer": (True, True, False),
         "quorum-initial-group-size": (1, 3),
     },
-    "stream": _STREAM | {"queue-type": ("stream",)},
+    "stream": _STREAM | _START | {"queue-type": ("stream",)},
 }
 """The keys lack their prefix `x-`."""
 
 POLICIES: dict[str, Cases] = {
     "quorum": _QUORUM | _WITHOUT_EFFECT | _FILTER | {"target-group-size": (1, 3)},
-    "stream": _STREAM | _WITHOUT_EFFECT | _CONSUMERS,
+    "stream": _STREAM | _WITHOUT_EFFECT | _CONSUMERS | _PLACEMENT,
 }
 
 _OPERATOR_KEYS = {
     "expires", "message-ttl", "overflow", "delivery-limit", "queue-version", "target-group-size",
     "max-length", "max-length-bytes", "max-in-memory-length", "max-in-memory-bytes",
-    "delayed-retry-type", "delayed-retry-min", "delayed-retry-max",
+    "delayed-retry-type", "delayed-retry-min", "delayed-retry-max", "member-placement-tag",
 }  # fmt: skip
 OPERATOR_POLICIES: dict[str, Cases] = {
     kind: {key: values for key, values in cases.items() if key in _OPERATOR_KEYS}

@@ -109,7 +109,7 @@ class StreamHistory:
             for stream in self.streams
             for name, color in (("billing", None), ("audit", "red"), ("", None), ("", "blue"))
         ]
-        self.limit = self.dice.pick_one(None, 6000, 15_000)
+        self.limit = self.dice.pick_one(None, 8200, 20_000)
         self.retentions = {one: Retention(one) for one in self.streams if self.limit}
         self.promotions: list[Promotion] = []
         self.is_cut = False
@@ -142,7 +142,7 @@ class StreamHistory:
         return [one for one, times in reader.received.items() if times > 1 and one not in excused]
 
     def _declare_streams(self) -> None:
-        size = 3000 if self.limit else self.dice.pick_one(3000, 30_000, 10**8)
+        size = 4096 if self.limit else self.dice.pick_one(4096, 30_000, 10**8)
         limits = {"max_length_bytes": self.limit} if self.limit else {}
         for cluster, more in ((self.plain, {}), (self.pair.primary, limits)):
             names = [stream.name for stream in self.streams]

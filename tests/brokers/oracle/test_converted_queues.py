@@ -185,7 +185,9 @@ def test_a_user_without_permissions_learns_nothing_of_a_queue(client):
     client.declare()
     client.publish(1)
     client.cluster.put("permissions", client.vhost, "guest", configure="", write="", read="")
-    assert client.attempt("queue_delete", "work", if_empty=True) == 403
+    # From RabbitMQ 4.3.9 on, that change closes the first connection.
+    with client.connect_again() as stranger:
+        assert stranger.attempt("queue_delete", "work", if_empty=True) == 403
 
 
 def test_a_converted_queue_is_the_same_after_a_switchover(pair, connect):

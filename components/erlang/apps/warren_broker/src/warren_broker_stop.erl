@@ -101,7 +101,8 @@ needs_this_broker(Now, Earlier) ->
 read_clusters() ->
     %% By RabbitMQ's list, since a member outlives a queue that was deleted while this broker was cut off.
     Queues = [Name || Queue <- rabbit_amqqueue:list_local_quorum_queues(), {Name, _} <- [amqqueue:get_pid(Queue)]],
-    Names = [Name || Name <- [rabbitmq_metadata, rabbit_stream_coordinator, ?STORE | Queues], is_pid(whereis(Name))],
+    Own = [rabbitmq_metadata, rabbit_stream_coordinator, rabbit_sole_conn_ra, ?STORE],
+    Names = [Name || Name <- Own ++ Queues, is_pid(whereis(Name))],
     Applied = maps:from_list(lists:append([read_applied(Names, Node) || Node <- [node() | nodes()]])),
     maps:from_list([{Name, read_progress(Name, Applied)} || Name <- Names]).
 

@@ -77,7 +77,10 @@ reserved(Name, {_, Names, Prefixes} = Rules) ->
 -spec administrator(binary()) -> boolean().
 administrator(Name) ->
     case rabbit_auth_backend_internal:lookup_user(Name) of
-        {ok, User} -> lists:member(administrator, internal_user:get_tags(User));
+        %% Tags are atoms in RabbitMQ 4.3, and binaries in 4.4.
+        {ok, User} ->
+            lists:any(fun(Tag) -> Tag =:= administrator orelse Tag =:= <<"administrator">> end,
+                      internal_user:get_tags(User));
         {error, not_found} -> false
     end.
 

@@ -49,12 +49,14 @@ install_interceptors() ->
     rabbit_msg_interceptor:add([{Module, #{}} || Module <- ?INTERCEPTORS] -- Installed),
     warren_replication_logins:install(),
     warren_replication_logins:add_guard(fun warren_replication_users:is_fenced/1),
+    warren_replication_stomp_queues:install(),
     warren_replication_methods:install().
 
 -spec uninstall_interceptors() -> ok.
 uninstall_interceptors() ->
     rabbit_msg_interceptor:remove([{Module, #{}} || Module <- ?INTERCEPTORS]),
     warren_replication_dead_end:uninstall(),
+    warren_replication_stomp_queues:uninstall(),
     warren_replication_methods:uninstall().
 
 -spec init([]) -> {ok, {supervisor:sup_flags(), [supervisor:child_spec()]}}.

@@ -58,7 +58,7 @@ decode(<<?MAGIC, Type, _Entries:16, Records:32, Time:64/signed, _Epoch:64, First
 %% Says whether a chunk can name an origin.
 -spec is_origin(term()) -> boolean().
 is_origin({<<Cluster/binary>>, <<"stream-", _:24/binary>>, Index}) when is_integer(Index) ->
-    byte_size(Cluster) =< 200 andalso Index > 0 andalso Index < 1 bsl 59;
+    byte_size(Cluster) =< 200 andalso Index > 0 andalso Index < 1 bsl 63;
 is_origin(_) -> false.
 
 %% Returns each entry with its last offset and the number of its messages.

@@ -5,9 +5,11 @@
 %% the queue's state to its own module too, so ours is in the process dictionary.
 -module(warren_replication_confirms).
 
--export([handle_event/3, settle/5, credit/6, state_info/1, close/1, release/1]).
+-export([handle_event/3, settle/5, credit/6, assign_deferred/4, state_info/1, close/1, release/1]).
 
 -export_type([ticket/0]).
+
+-dialyzer({nowarn_function, assign_deferred/4}).
 
 -import(warren_replication_clock, [now_ms/0]).
 
@@ -131,6 +133,10 @@ settle(Name, Outcome, Tag, Ids, State) -> rabbit_quorum_queue:settle(Name, Outco
 -spec credit(tuple(), binary(), integer(), integer(), boolean(), term()) -> tuple().
 credit(Name, Tag, Count, Credit, Drain, State) ->
     rabbit_quorum_queue:credit(Name, Tag, Count, Credit, Drain, State).
+
+%% Only RabbitMQ 4.4 calls it, and there the function has these arguments.
+-spec assign_deferred(tuple(), binary(), [binary()], term()) -> tuple().
+assign_deferred(Name, Tag, Tokens, State) -> rabbit_quorum_queue:assign_deferred(Name, Tag, Tokens, State).
 
 -spec state_info(term()) -> map().
 state_info(State) -> rabbit_quorum_queue:state_info(State).

@@ -101,6 +101,10 @@ deliver([{Target, _} | _], _, Options) ->
         %% A client has used the name as a routing key.
         {_, #{correlation := Correlation}} ->
             {[], [{rejected, amqqueue:get_name(Target), down, [Correlation]}]};
+        %% A STOMP client that asks for no receipt could not learn of a refusal.
+        {{Queue, Message}, _} ->
+            pass_message(#refused{queue = Queue, message = Message}),
+            {[], []};
         _ -> {[], []}
     end.
 

@@ -55,7 +55,7 @@ user_login_authentication(Name, Properties) ->
         _ -> {refused, "the next backend decides", []}
     end.
 
-%% STOMP logs in through a direct connection: its reader waits for that, which waits for this process.
+%% In 4.3, STOMP logs in through a direct connection: its reader waits for that, which waits for this process.
 %% Shovels, commands and the management API have no reader, and get RabbitMQ's own answer.
 -spec find_readers() -> [pid()].
 find_readers() ->

@@ -10,6 +10,8 @@
 -dialyzer(no_undefined_callbacks).
 
 -export([install/0, uninstall/0, description/0, applies_to/0, init/1, intercept/3]).
+%% For protocols without a channel.
+-export([change_declaration/4, admit_consumer/2]).
 
 %% Not every image has RabbitMQ's header files.
 -record('queue.declare', {ticket, queue, passive, durable, exclusive, auto_delete, nowait, arguments}).
@@ -57,9 +59,8 @@ change_method(#'queue.declare'{passive = true, queue = Name} = Method, Vhost) ->
     Method;
 change_method(#'queue.declare'{durable = true, exclusive = false, auto_delete = false, queue = Name,
                                arguments = Arguments} = Method, Vhost) ->
-    Changed = change_arguments(Name, Arguments, Vhost),
-    warren_replication_priorities:note_queue(Vhost, Changed),
-    Method#'queue.declare'{arguments = Changed};
+    Use = fun(Record) -> use_queue(Record, [configure]) end,
+    Method#'queue.declare'{arguments = change_declaration(Name, Arguments, Vhost, Use)};
 change_method(#'queue.delete'{queue = Name, if_unused = IfUnused, if_empty = IfEmpty} = Method, Vhost)
   when IfUnused; IfEmpty ->
     maybe
@@ -85,7 +86,7 @@ change_method(#'queue.delete'{queue = Name, if_unused = IfUnused, if_empty = IfE
 change_method(#'basic.consume'{queue = Asked, arguments = Given} = Method, Vhost) ->
     User = warren_replication_permissions:read_username(),
     {Name, Arguments} = warren_replication_parking:admit_consumer(Vhost, User, {Asked, Given}),
-    admit_consumer(Method#'basic.consume'{queue = Name, arguments = Arguments}, Vhost);
+    change_consumer(Method#'basic.consume'{queue = Name, arguments = Arguments}, Vhost);
 change_method(#'basic.get'{queue = Name, no_ack = false} = Method, Vhost) ->
     _ = maybe
             {ok, Record} ?= find_converted(Name, Vhost),
@@ -107,13 +108,12 @@ has_unrestored(Vhost, Name) ->
                                      <- warren_replication_store:inspect(list_work, [Source, all]),
                                  Count > 0, not is_map_key(aside, Queue)]).
 
--spec admit_consumer(#'basic.consume'{}, binary()) -> #'basic.consume'{}.
-admit_consumer(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments = Given} = Method, Vhost) ->
+-spec change_consumer(#'basic.consume'{}, binary()) -> #'basic.consume'{}.
+change_consumer(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments = Given} = Method, Vhost) ->
     maybe
         {ok, Record} ?= find_converted(Name, Vhost),
         false ?= warren_replication_permissions:is_refused(Record, read),
-        warren_replication_timeouts:apply_defaults(Record),
-        case warren_replication_usage:admit_consumer(Record, IsExclusive) of
+        case admit_consumer(Record, IsExclusive) of
             {ok, Added} -> Method#'basic.consume'{arguments = Added ++ Given};
             in_use -> throw({refuse, access_refused, "~ts in exclusive use", Record})
         end
@@ -121,12 +121,29 @@ admit_consumer(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments
         _ -> Method
     end.
 
--spec change_arguments(binary(), arguments(), binary()) -> arguments().
-change_arguments(Name, Arguments, Vhost) ->
+%% Prepares a queue for a consumer that may read it, and returns the arguments that the consumer gets.
+-spec admit_consumer(Record :: tuple(), IsExclusive :: boolean()) -> {ok, arguments()} | in_use.
+admit_consumer(Record, IsExclusive) ->
+    case warren_replication_conversion:is_converted(amqqueue:get_arguments(Record)) of
+        true ->
+            warren_replication_timeouts:apply_defaults(Record),
+            warren_replication_usage:admit_consumer(Record, IsExclusive);
+        false -> {ok, []}
+    end.
+
+%% Returns the arguments with which a durable queue is declared. Use gets a converted queue that exists.
+-spec change_declaration(binary(), arguments(), binary(), fun((tuple()) -> ok)) -> arguments().
+change_declaration(Name, Arguments, Vhost, Use) ->
+    Changed = change_arguments(Name, Arguments, Vhost, Use),
+    warren_replication_priorities:note_queue(Vhost, Changed),
+    Changed.
+
+-spec change_arguments(binary(), arguments(), binary(), fun((tuple()) -> ok)) -> arguments().
+change_arguments(Name, Arguments, Vhost, Use) ->
     Intent = warren_replication_conversion:read_intent(Arguments),
     Found = case find_queue(Name, Vhost) of
                 {rabbit_quorum_queue, Used} when Intent =/= other ->
-                    use_queue(Used, [configure]),
+                    Use(Used),
                     %% It may have been expiring at that moment.
                     find_queue(Name, Vhost);
                 Other -> Other

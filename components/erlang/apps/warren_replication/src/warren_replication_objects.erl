@@ -15,8 +15,6 @@
 -define(ACTOR, <<"warren">>).
 %% The most tags of a vhost or a user.
 -define(TAGS, 100).
--define(HASHES,
-        [rabbit_password_hashing_sha256, rabbit_password_hashing_sha512, rabbit_password_hashing_md5]).
 
 %% Half a declaration would leave a queue without members. The values come from another region, so whatever
 %% they cause is an error of this one object.
@@ -63,7 +61,7 @@ create([<<"deletion-protection">>, Vhost], _) -> rabbit_vhost:enable_protection_
 create([<<"users">>, Name], #{tags := Tags, hashing_algorithm := Algorithm} = User) ->
     check_tags(Tags),
     case lists:all(fun(Tag) -> is_binary(Tag) andalso binary:match(Tag, <<"administrator">>) =:= nomatch end,
-                   Tags) andalso lists:member(Algorithm, ?HASHES) of
+                   Tags) andalso lists:member(Algorithm, warren_replication_series:list_hashes()) of
         %% In an open region the agent lets the user in within a second.
         true -> warren_replication_users:put_fenced(Name, User);
         false -> {error, {text, <<"its tags or its hashing algorithm are not accepted from another region">>}}

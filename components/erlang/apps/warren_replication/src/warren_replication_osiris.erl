@@ -19,10 +19,10 @@ find_writer(Vhost, Name) ->
         _ -> exit({no_leader, Name})
     end.
 
-%% It runs on the writer's node.
 -spec find_record(pid()) -> tuple().
 find_record(Writer) ->
-    {ok, Record} = rabbit_amqqueue:lookup(maps:get(reference, osiris_util:get_reader_context(Writer))),
+    #{reference := Name} = erpc:call(node(Writer), osiris_util, get_reader_context, [Writer]),
+    {ok, Record} = rabbit_amqqueue:lookup(Name),
     Record.
 
 %% Returns the limits that a stream's arguments and policies give its members.
@@ -51,14 +51,23 @@ list_replicas(Writer) ->
 %% Returns the first offset, and the one after the last that is committed.
 -spec read_bounds(pid()) -> {non_neg_integer(), non_neg_integer()}.
 read_bounds(Writer) ->
-    #{first_chunk_id := First, committed_chunk_id := Chunk, committed_offset := Last} =
+    #{first_chunk_id := Counted, committed_chunk_id := Chunk, committed_offset := Last} =
         osiris:get_stats(Writer),
+    First = case Counted =:= Last andalso is_before_start(Last, Writer) of true -> Last + 1; _ -> Counted end,
     %% Members that have started without the feature flags of 4.3 acknowledge chunks alone, and then the
     %% offset is -1.
     {max(0, First), case Last < Chunk of
                         true -> erpc:call(node(Writer), ?MODULE, find_chunk_end, [Writer, Chunk], 5000);
                         false -> Last + 1
                     end}.
+
+%% An empty log gives the offset before its start as that of its first chunk and of its last. In RabbitMQ 4.4,
+%% `x-stream-initial-offset` sets the start.
+-spec is_before_start(integer(), pid()) -> boolean().
+is_before_start(Offset, _) when Offset < 0 -> true;
+is_before_start(Offset, Writer) ->
+    Settings = rabbit_stream_queue:update_stream_conf(find_record(Writer), #{}),
+    Offset + 1 =:= maps:get(initial_offset, Settings, 0).
 
 -spec find_chunk_end(pid(), non_neg_integer()) -> non_neg_integer().
 find_chunk_end(Writer, Chunk) ->
@@ -69,7 +78,9 @@ find_chunk_end(Writer, Chunk) ->
 
 %% Returns the first offset of the log's last chunk; -1 if the log is empty.
 -spec find_last_chunk(pid()) -> integer().
-find_last_chunk(Writer) -> maps:get(last_chunk_id, osiris:get_stats(Writer)).
+find_last_chunk(Writer) ->
+    #{first_chunk_id := First, last_chunk_id := Last} = osiris:get_stats(Writer),
+    case First =:= Last andalso is_before_start(Last, Writer) of true -> -1; false -> Last end.
 
 %% Says whether a majority has all of the log. A new leader may know of less than the old one had committed.
 -spec is_committed(pid()) -> boolean().

@@ -1,5 +1,5 @@
 %% Puts warren_replication_confirms between a synchronous queue and each process that publishes to it: a
-%% channel, an AMQP 1.0 session or an MQTT connection. All that depends on the protocol is here.
+%% channel, an AMQP 1.0 session, or a connection of MQTT or STOMP. All that depends on the protocol is here.
 %%
 %% Such a process keeps, for each of its queues, the module that handles the queue's events. Before a message
 %% is routed, the process sends itself a system message that exchanges that module. It is handled after the
@@ -77,9 +77,9 @@ reject_messages(Queue, Correlations) ->
             exit({shutdown, {server_initiated_close, 506, Reason}})
     end.
 
-%% STOMP publishes by a channel inside the broker, which is named after its socket. Those of shovels and
-%% federation links are named after a process. They must stay open, since each end of a link counts towards
-%% the delivery limit of the messages that it held.
+%% In RabbitMQ 4.3, STOMP publishes by a channel inside the broker, which is named after its socket. Those of
+%% shovels and federation links are named after a process. They must stay open, since each end of a link
+%% counts towards the delivery limit of the messages that it held.
 -spec can_reject(Client :: map()) -> boolean().
 can_reject(#{protocol := amqp091, connection_name := Name}) ->
     not lists:member(rabbit_direct_client_sup, get('$ancestors')) orelse string:prefix(Name, "<") =/= nomatch;
@@ -169,5 +169,7 @@ wrap_queues(Queues, Protocol, Config) ->
 %% RabbitMQ finds the counters of deliveries by that module's name.
 -spec share_counters(atom()) -> ok.
 share_counters(Protocol) ->
-    persistent_term:put({rabbit_global_counters, Protocol, warren_replication_confirms},
-                        persistent_term:get({rabbit_global_counters, Protocol, rabbit_quorum_queue})).
+    _ = [persistent_term:put({rabbit_global_counters, Name, warren_replication_confirms},
+                             persistent_term:get({rabbit_global_counters, Name, rabbit_quorum_queue}))
+         || Name <- warren_replication_series:list_counted_protocols(Protocol)],
+    ok.

@@ -31,7 +31,7 @@ is_valid(Ranges) -> is_valid(Ranges, -2).
 -spec is_valid(term(), integer()) -> boolean().
 is_valid([], _) -> true;
 is_valid([{First, Last} | Rest], Previous)
-  when is_integer(First), is_integer(Last), First > Previous + 1, Last >= First, Last < 1 bsl 59 ->
+  when is_integer(First), is_integer(Last), First > Previous + 1, Last >= First, Last < 1 bsl 63 ->
     is_valid(Rest, Last);
 is_valid(_, _) -> false.
 

@@ -13,7 +13,7 @@
 
 -spec run(warren_replication_config:config()) -> no_return().
 run(Config) ->
-    case warren_replication_series:has_binary_keys() of
+    case warren_replication_series:has_new_flag() of
         true -> lists:foreach(fun warren_replication_metadata:rekey_global/1, list_names());
         false -> ok
     end,

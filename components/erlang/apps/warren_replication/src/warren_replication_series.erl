@@ -2,8 +2,8 @@
 %% cluster has brokers of both, and then runs 4.4 with what 4.3 has stored.
 -module(warren_replication_series).
 
--export([read_global/1, has_binary_keys/0, name_written_parameter/1, is_known_queue_version/1,
-         list_annotations/0]).
+-export([read_global/1, has_new_flag/0, name_written_parameter/1, is_known_queue_version/1,
+         list_annotations/0, list_hashes/0, list_stomp_calls/0, list_counted_protocols/1]).
 
 %% Returns a global parameter's value. Its key is an atom until the feature flag of 4.4 is on, and a binary
 %% from its next write on. The atom is read first, since it goes last (warren_replication_rekeying).
@@ -11,13 +11,13 @@
 read_global(Name) ->
     maybe
         not_found ?= rabbit_runtime_parameters:value_global(Name),
-        true ?= has_binary_keys() orelse not_found,
+        true ?= has_new_flag() orelse not_found,
         rabbit_runtime_parameters:value_global(atom_to_binary(Name))
     end.
 
-%% While the flag is being enabled, another broker may have it already. 4.3 does not know it.
--spec has_binary_keys() -> boolean().
-has_binary_keys() -> rabbit_feature_flags:is_enabled('rabbitmq_4.4.0', non_blocking) =/= false.
+%% Says whether the feature flag of 4.4 is on. While it is being enabled, another broker may have it already.
+-spec has_new_flag() -> boolean().
+has_new_flag() -> rabbit_feature_flags:is_enabled('rabbitmq_4.4.0', non_blocking) =/= false.
 
 %% Returns the name of the global parameter that a command in Khepri's log writes. Pure.
 -spec name_written_parameter(Command :: term()) -> none | binary().
@@ -41,3 +41,19 @@ is_known_queue_version(Version) -> Version =:= 8 orelse Version =:= 9.
 %% It stands here also so that 4.3 has the atom, and can decode such a message. Pure.
 -spec list_annotations() -> [atom()].
 list_annotations() -> [ttl, delivery_count, dt].
+
+%% Returns the algorithms of password hashes that all brokers of this region know.
+-spec list_hashes() -> [module()].
+list_hashes() ->
+    [rabbit_password_hashing_sha256, rabbit_password_hashing_sha512, rabbit_password_hashing_md5
+     | [rabbit_password_hashing_pbkdf2_sha256 || has_new_flag()]].
+
+%% Returns the calls by which STOMP declares and consumes queues in 4.4. In 4.3 it has a channel. Pure.
+-spec list_stomp_calls() -> [mfa()].
+list_stomp_calls() ->
+    [{rabbit_amqqueue, augment_declare_args, 5}, {amqqueue, new, 9}, {rabbit_amqqueue, basic_consume, 12}].
+
+%% Returns the names under which RabbitMQ counts the deliveries of an interceptor's protocol. Pure.
+-spec list_counted_protocols(atom()) -> [atom()].
+list_counted_protocols(stomp) -> ['STOMP 1.0', 'STOMP 1.1', 'STOMP 1.2'];
+list_counted_protocols(Protocol) -> [Protocol].

@@ -113,8 +113,12 @@ take_lock(Key, Node, IsNeedless, Timeout) ->
     Reply = alias([reply]),
     Until = warren_replication_clock:now_ms() + Timeout,
     Lock = fun() -> IsNeedless() orelse global:set_lock({{?MODULE, Key}, self()}, [Node], 0) end,
-    %% The lock ends with this process.
-    _ = spawn(fun() -> poll(Lock, Until), Reply ! {Reply, locked}, rabbit_channel:flush(Channel) end),
+    %% The lock ends with this process. A STOMP connection answers a system message as a channel does.
+    _ = spawn(fun() ->
+                      poll(Lock, Until),
+                      Reply ! {Reply, locked},
+                      try sys:statistics(Channel, get, infinity) catch exit:_ -> ended end
+              end),
     receive {Reply, locked} -> ok
     after Timeout ->
         _ = unalias(Reply),

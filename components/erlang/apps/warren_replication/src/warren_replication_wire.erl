@@ -154,7 +154,7 @@ is_by_id(IsValid, Map) ->
     lists:all(fun({Id, Value}) -> is_binary(Id) andalso IsValid(Value) end, maps:to_list(Map)).
 
 -spec is_index(term()) -> boolean().
-is_index(Value) -> is_integer(Value) andalso Value >= 0 andalso Value < 1 bsl 59.
+is_index(Value) -> is_integer(Value) andalso Value >= 0 andalso Value < 1 bsl 63.
 
 -spec is_stamp(term()) -> boolean().
 is_stamp({Index, Time}) -> is_index(Index) andalso is_index(Time);

@@ -54,7 +54,9 @@ lift_tags(Client, Document) ->
         #{<<"value">> := Text} ?=
             warren_topology_http:read(Client, "/api/global-parameters/warren_replication", none),
         true ?= maps:get(<<"region">>, json:decode(Text), unknown) =:= read_primary(Client),
-        [_ | _] = Users ?= lists:flatmap(fun lift_tag/1, warren_topology_http:read(Client, "/api/users", [])),
+        %% An import without a user's hash would erase its password, and `/api/users` of 4.4 has none.
+        #{<<"users">> := All} = warren_topology_http:read(Client, "/api/definitions", #{}),
+        [_ | _] = Users ?= lists:flatmap(fun lift_tag/1, All),
         warren_topology_import:import_document(Client, #{<<"users">> => Users})
     else
         _ -> ok
