@@ -52,8 +52,9 @@ def build_job_container(
     mounts: Sequence[core.v1.VolumeMountArgs],
     args: Sequence[pulumi.Input[str]] | None = None,
     cpu: str = JOB_CPU,
+    memory: str = "256Mi",
 ) -> core.v1.ContainerArgs:
-    """Returns a small container in the brokers' image, which requests `cpu`."""
+    """Returns a small container in the brokers' image, which requests `cpu` and may use `memory`."""
     return core.v1.ContainerArgs(
         name=name,
         image=settings.image,
@@ -62,7 +63,7 @@ def build_job_container(
         args=args,
         env=[core.v1.EnvVarArgs(name=key, value=value) for key, value in env.items()] or None,
         resources=core.v1.ResourceRequirementsArgs(
-            requests={"cpu": cpu, "memory": "64Mi"}, limits={"memory": "256Mi"}
+            requests={"cpu": cpu, "memory": "64Mi"}, limits={"memory": memory}
         ),
         security_context=container_security(),
         # Pulumi prints this message when the Job fails.

@@ -1,10 +1,10 @@
-"""Checks that the brokers' image has the functions that agents call, before a broker runs it.
+"""Checks that warren can run on the brokers' image, before a broker does.
 
-A Job in that image: `rabbitmq-server` finds RabbitMQ's modules in the image, and `warren_agent_rabbitmq.erl`
-checks them before RabbitMQ starts. The brokers depend on the Job, so if a function is missing, `up` fails
-with its name before any broker restarts. The Job's name depends on the image and the functions, so it runs
-once for each. Without fencing, an agent that lacks a function only measures less, so such a region checks
-only that the image can be pulled.
+A Job in that image looks for the functions that agents and the plugin call. Then it starts an empty broker
+without listeners, and tries what they rely on. The brokers depend on the Job, so `up` fails with the cause
+before any broker restarts. The Job's name depends on the image and the code, so it runs once for each.
+Without fencing, an agent that lacks a function only measures less, so such a region checks only that the
+image can be pulled.
 """
 
 from __future__ import annotations
@@ -26,7 +26,6 @@ from warren.components.rabbitmq.broker.names import DATA_DIRECTORY, BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
 from warren.components.rabbitmq.broker.source_plugin import config_map_name
 from warren.components.settings.models.broker.broker import Broker
-from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES
 from warren.components.shared.context import Context
 from warren.components.shared.erlang_archive import compute_digest, strip_comments
 from warren.components.shared.inputs import apply_inputs, as_input, format_input
@@ -41,22 +40,42 @@ from warren.components.state.resources import STATEFUL_SET, read_property
 
 CHECK = Workload("rabbitmq", "image-check")
 
-MODULE = "warren_agent_rabbitmq"
+_MODULES = ("broker", "parameter", "rabbitmq", "trial")
 
 _DIRECTORY = "/etc/warren-check"
 
-_SCRIPT = (
-    f"erlc -o /tmp {_DIRECTORY}/{MODULE}.erl && "
-    f"exec env 'ERL_AFLAGS=-pa /tmp -s {MODULE} check' rabbitmq-server"
-)
+ENVIRONMENT = JOB_ENV | {
+    "ERL_EPMD_ADDRESS": "127.0.0.1",
+    "RABBITMQ_ENABLED_PLUGINS_FILE": "/tmp/none",  # noqa: S108
+    "RABBITMQ_LOGS": "/tmp/log",  # noqa: S108
+    "RABBITMQ_MNESIA_BASE": "/tmp/data",  # noqa: S108
+    "RABBITMQ_NODENAME": "check@localhost",
+    "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "+S 1:1 -rabbit tcp_listeners [] "
+    "-kernel inet_dist_use_interface {127,0,0,1}",
+}
 
-# The agents' list is compiled into the plugin, whose check then covers the calls of that module too.
-_SCRIPT_WITH_PLUGIN = (
-    f"escript {_DIRECTORY}/compile_plugin.escript /tmp && "
-    f"erlc -o /tmp/{{name}}-1/ebin {_DIRECTORY}/{MODULE}.erl && exec env "
-    f"'ERL_AFLAGS=-pa /tmp/{{name}}-1/ebin -s {{name}}_image check {{series}} -s {MODULE} check' "
-    "rabbitmq-server"
-)
+_MEMORY = "512Mi"
+"""The limit, with room for a broker."""
+
+
+def read_sources() -> dict[str, str]:
+    """Returns copies of a few of the agent's modules. Its own ConfigMap changes only in the region's turn."""
+    modules = read_erlang_modules("warren_agent")
+    files = (f"warren_agent_{name}.erl" for name in _MODULES)
+    return {file: strip_comments(modules[file]) for file in files}
+
+
+def build_script(plugin: str | None, series: str) -> str:
+    """Returns the Job's shell script. With a plugin, the image has to have the series."""
+    checks = "-s warren_agent_rabbitmq check -s warren_agent_trial start"
+    steps, code = list[str](), "/tmp"  # noqa: S108
+    if plugin:
+        steps.append(f"escript {_DIRECTORY}/compile_plugin.escript {code}")
+        # Among the plugin's modules, the agent's are covered by its check of imports.
+        code += f"/{plugin}-1/ebin"
+        checks = f"-s {plugin}_image check {series} {checks} {plugin}_trial"
+    steps.append(f"erlc -o {code} {_DIRECTORY}/warren_agent_*.erl")
+    return " && ".join([*steps, f"exec env 'ERL_AFLAGS=-pa {code} {checks}' rabbitmq-server"])
 
 
 def announce_new_image(name: str, settings: Broker) -> None:
@@ -92,19 +111,16 @@ def create_image_check_job(
             image has to have.
         plugin_source: the plugin's ConfigMap.
     """
-    # A copy of one small module: the agents' own ConfigMap changes only when it is the region's turn.
-    source = strip_comments(read_erlang_modules("warren_agent")[f"{MODULE}.erl"])
-    # A guard has refused a declared series that is untested, unless the stack accepts it or already runs it.
-    series = " ".join(sorted({*TESTED_SERIES, settings.version}))
-    script = _SCRIPT_WITH_PLUGIN.format(name=plugin.name, series=series) if plugin else _SCRIPT
-    checked = f"{source}\n{plugin.digest + series if plugin else ''}"
+    sources = read_sources()
+    script = build_script(plugin.name if plugin else None, settings.version)
+    checked = "\n".join([*sources.values(), script, plugin.digest if plugin else ""])
     digest = apply_inputs(lambda image: compute_digest(f"{image}\n{checked}"), settings.image)
     labels = CHECK.labels(context, region)
     object_name = f"{names.name}-image-check"
     code = core.v1.ConfigMap(
         f"{name}-image-check",
         metadata=meta.v1.ObjectMetaArgs(name=object_name, namespace=names.namespace, labels=labels),
-        data={f"{MODULE}.erl": source},
+        data=sources,
         opts=opts,
     )
     mounted = [object_name, *([config_map_name(names, plugin)] if plugin else [])]
@@ -113,7 +129,7 @@ def create_image_check_job(
         "check",
         settings,
         command=["sh", "-c", script],
-        env={**JOB_ENV, "RABBITMQ_NODENAME": "check@localhost", "RABBITMQ_LOGS": "-"},
+        env=ENVIRONMENT,
         mounts=[
             core.v1.VolumeMountArgs(name="code", mount_path=_DIRECTORY, read_only=True),
             *(
@@ -122,14 +138,15 @@ def create_image_check_job(
             ),
         ],
         cpu=URGENT_CPU,
+        memory=_MEMORY,
     )
     # With a policy the template would differ from the deployed one, which replaces the Job.
     container.termination_message_policy = None
-    sources = core.v1.ProjectedVolumeSourceArgs(
+    projected = core.v1.ProjectedVolumeSourceArgs(
         sources=[project_config_map(one) for one in mounted]
     )
     volumes = [
-        core.v1.VolumeArgs(name="code", projected=sources),
+        core.v1.VolumeArgs(name="code", projected=projected),
         *(
             core.v1.VolumeArgs(name=volume, empty_dir=core.v1.EmptyDirVolumeSourceArgs())
             for volume in writable

@@ -5,13 +5,11 @@
 
 -export([check/0, required_functions/0, list_missing/1]).
 
-%% Called by `erl -s`, with the code path of a broker.
--spec check() -> no_return().
+%% Called by `erl -s`, with the code path of a broker. Returns only if all is there.
+-spec check() -> ok.
 check() ->
     try list_missing(required_functions()) of
-        [] ->
-            print_line("it has all that agents call", []),
-            halt(0);
+        [] -> ok;
         Missing ->
             print_line("FAILED: this image lacks functions that agents call: ~ts. Its brokers would take no "
                        "clients. Stay with the image before it (broker.version, broker.image), or use a "

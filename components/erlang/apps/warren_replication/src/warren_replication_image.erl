@@ -1,33 +1,33 @@
-%% Checks that an image has a series of RabbitMQ that the stack expects, every function that the plugin calls,
-%% and the records that it reads. No release of RabbitMQ promises to keep those.
+%% Checks that an image has the series of RabbitMQ that the stack names, every function that the plugin calls,
+%% and the records that it reads. No release of RabbitMQ promises to keep those. warren_replication_trial then
+%% tries the behaviour.
 -module(warren_replication_image).
 
--export([check/1, list_missing/1, read_imports/1, parse_series/1]).
+-export([check/1, list_missing/1, parse_series/1]).
 
-%% Called by `erl -s`, with the code path of a broker and the compiled plugin, and with the series that are
-%% accepted. Returns only if all is there.
+%% Called by `erl -s`, with the code path of a broker and the compiled plugin, and with the stack's series.
+%% Returns only if all is there.
 -spec check([atom()]) -> ok.
-check(Accepted) ->
-    check_series(lists:map(fun atom_to_list/1, Accepted)),
+check([Series]) ->
+    check_series(atom_to_list(Series)),
     check_functions(),
     check_records(),
     warren_replication_publishers:is_supported()
         orelse refuse_image("keeps its publishers' queues in a form that the plugin does not know"),
     ok.
 
-%% A digest or a floating tag does not say which series an image has. An image's builder accepts an untested
-%% series by an empty file.
--spec check_series([string()]) -> ok.
-check_series(Accepted) ->
+%% A digest or a floating tag does not say which series an image has, and an upgrade is prepared by the one
+%% that the stack names. An image's builder accepts another series by an empty file.
+-spec check_series(string()) -> ok.
+check_series(Named) ->
     _ = application:load(rabbit),
     {ok, Version} = application:get_key(rabbit, vsn),
     case parse_series(Version) of
         unknown -> io:format("not checked: the series of RabbitMQ ~ts~n", [Version]);
         Series ->
-            lists:member(Series, Accepted)
+            Series =:= Named
                 orelse file:read_file("/etc/warren-untested-" ++ Series) =:= {ok, <<>>}
-                orelse refuse_image(["has RabbitMQ ", Version, ", which the plugin was never tested with, "
-                                     "and which is not the series in broker.version"]),
+                orelse refuse_image(["has RabbitMQ ", Version, ", but broker.version is ", Named]),
             ok
     end.
 
@@ -42,7 +42,7 @@ parse_series(Version) ->
 -spec check_functions() -> ok.
 check_functions() ->
     Files = filelib:wildcard(filename:join(filename:dirname(code:which(?MODULE)), "*.beam")),
-    case list_missing(lists:flatmap(fun read_imports/1, Files)
+    case list_missing(lists:flatmap(fun warren_replication_imports:read/1, Files)
                       ++ warren_replication_layouts:list_dynamic_calls()) of
         [] -> ok;
         Missing ->
@@ -71,8 +71,3 @@ list_missing(Functions) ->
     lists:usort([Called || {Module, Function, Arity} = Called <- Functions,
                            code:ensure_loaded(Module) =/= {module, Module}
                                orelse not erlang:function_exported(Module, Function, Arity)]).
-
--spec read_imports(file:filename()) -> [mfa()].
-read_imports(File) ->
-    {ok, {_, [{imports, Imports}]}} = beam_lib:chunks(File, [imports]),
-    Imports.

@@ -4,7 +4,7 @@
 
 an_image_without_rabbitmq_lacks_its_functions_and_none_of_ours_test() ->
     Files = filelib:wildcard("ebin/warren_replication*.beam"),
-    Missing = warren_replication_image:list_missing(lists:flatmap(fun warren_replication_image:read_imports/1,
+    Missing = warren_replication_image:list_missing(lists:flatmap(fun warren_replication_imports:read/1,
                                                                   Files)),
     ?assert(lists:member({rabbit_fifo, which_module, 1}, Missing)),
     ?assertEqual([],
