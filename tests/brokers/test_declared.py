@@ -10,6 +10,7 @@ from tests.brokers.broker import HOST
 from tests.brokers.changes.lone_broker import read_ring
 from tests.brokers.cluster import make_bodies
 from tests.brokers.links.linked import CONTEXT
+from tests.brokers.preloading import add_preload
 from tests.brokers.regions import Region, run_regions
 from tests.brokers.waiting import wait_for_value, wait_until
 from tests.erlang.code import TOPOLOGY
@@ -34,15 +35,24 @@ warren_topology_reconcile:run(Client, Body, 0)
 WORK = {"exchanges": {"orders": {"type": "topic"}}, "queues": {"work": {"type": "quorum"}}}
 
 
+def load_job(region: Region) -> None:
+    (folder := region.broker.directory / "job").mkdir()
+    for file in TOPOLOGY.list_files("src"):
+        (folder / file.name).write_text(file.read_text())
+    region.evaluate(_LOAD)
+    region.set_parameter("warren_declared", {"vhosts": ["/api/vhosts/%2F"]})
+
+
+def prepare_as_deployed(region: Region) -> None:
+    add_preload(region.broker)
+
+
 @pytest.fixture(scope="module")
 def shared_regions(tmp_path_factory):
-    with run_regions(tmp_path_factory.mktemp("declared"), east=1, west=1) as regions:
+    directory = tmp_path_factory.mktemp("declared")
+    with run_regions(directory, prepare=prepare_as_deployed, east=1, west=1) as regions:
         for region in regions.all:
-            (folder := region.broker.directory / "job").mkdir()
-            for file in TOPOLOGY.list_files("src"):
-                (folder / file.name).write_text(file.read_text())
-            region.evaluate(_LOAD)
-            region.set_parameter("warren_declared", {"vhosts": ["/api/vhosts/%2F"]})
+            load_job(region)
         yield regions
 
 
@@ -343,3 +353,29 @@ def test_a_standby_without_an_owners_link_is_outdated_until_that_owners_job_has_
     regions.standby.wait_for_replica(regions.primary, lambda replica: replica["outdated"])
     run_job(regions.standby, link)
     assert regions.standby.replica(regions.primary)["outdated"] is False
+
+
+def test_a_stack_beyond_rabbitmqs_limit_on_a_parameter_reaches_the_standby(regions):
+    keys = [f"{number:04}".ljust(200, "x") for number in range(700)]
+    apply_stack(regions.primary, bindings=bind(*keys))
+    wait_until_alike(regions)
+    assert list_keys(regions.standby) == keys
+    assert len(json.dumps(regions.standby.get("global-parameters", "warren_declared"))) > 2**17
+
+
+@pytest.mark.soak
+def test_3000_declared_queues_fail_over_with_their_messages(tmp_path):
+    names = [f"queue.{number:04}" for number in range(3000)]
+    with run_regions(tmp_path, prepare=prepare_as_deployed, east=1, west=1) as regions:
+        east, west = regions.all
+        for region in regions.all:
+            load_job(region)
+            apply_stack(region, queues={name: {"type": "quorum"} for name in names})
+        with east.channel() as channel:
+            channel.confirm_delivery()
+            for name in names:
+                channel.basic_publish("", name, name.encode())
+        west.catch_up(east)
+        regions.fail_over()
+        with west.channel() as channel:
+            assert [channel.basic_get(name)[2] for name in names] == list(map(str.encode, names))

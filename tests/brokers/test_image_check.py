@@ -47,7 +47,7 @@ def build_check(directory, before="", series=DEFAULT_RABBITMQ, plugin=_PLUGIN) -
     }
     modules = _EBIN if plugin else "plugins"
     steps = f"""{before}
-for file in *.erl; do [ ! -e "$file" ] || erlc -W0 +debug_info -o {modules} "$file"; done
+for file in *.erl; do [ ! -e "$file" ] || erlc -W0 -o {modules} "$file"; done
 {script}"""
     words = [*(f"{name}={value}" for name, value in variables.items()), "sh", "-ec", steps]
     return build_command(directory, *(word.replace("/tmp", "/mnt/plugins") for word in words))  # noqa: S108
@@ -108,7 +108,9 @@ def test_a_lab_image_of_another_series_passes_by_its_mark(tmp_path):
 
 
 def test_an_image_with_another_layout_of_a_record_is_refused(tmp_path):
-    source = "-module(rabbit_fifo_pq).\n-record(pq, {len, buckets, bitmap}).\n"
+    source = (
+        "-module(rabbit_fifo_pq).\n-compile(debug_info).\n-record(pq, {len, buckets, bitmap}).\n"
+    )
     (tmp_path / "rabbit_fifo_pq.erl").write_text(source)
     assert "other layouts of records that the plugin reads: [pq]" in read_refusal(tmp_path)
 

@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
 
 def test_no_confirmed_message_is_lost_in_a_clusters_second_year(start_site):  # noqa: F811
-    year = steps.SecondYear(*start_site("east", images=["4.2"]), series="4.2")
+    year = steps.SecondYear(*start_site("east", images=["4.2", "4.3"]), series="4.2")
     year.deploy()
     with publish_all_along(year.users, "orders", "") as ledger:
         ledger.await_confirms("east")

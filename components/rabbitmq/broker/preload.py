@@ -37,6 +37,7 @@ def render_preload_files(
         "warren_broker_garbage": "",
         "warren_broker_members": "",
         "warren_broker_parameters": "",
+        "warren_broker_permissions": "",
     }
     needed = _NEEDED_BY_RETAINED if shares_retained else ()
     modules = ["warren_broker_boot", *needed, *starts, STOP_MODULE]

@@ -9,6 +9,7 @@ import pytest
 from tests.brokers.changes.deployment import configure_job, run_job
 from tests.brokers.cluster import Cluster
 from tests.brokers.links.certificates import Authority
+from tests.brokers.preloading import add_preload
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.topology import LinkDefinitions, build_definitions
 from warren.components.topology.users import add_builtin_users
@@ -22,6 +23,7 @@ def cluster(tmp_path_factory):
         Cluster("asia", tmp_path_factory.mktemp("rights"), plain=True)
     ) as cluster:
         configure_job(cluster, Authority())
+        add_preload(cluster.broker)
         cluster.start()
         cluster.wait_until_started()
         cluster.put("users", "admin", password="admin", tags="administrator")
@@ -76,6 +78,33 @@ def test_only_the_connection_with_a_revoked_right_is_closed(cluster, narrowed):
         with pytest.raises(pika.exceptions.AMQPConnectionError):
             revoked.channel()
     assert "warren_narrowed" not in json.dumps(cluster.get("global-parameters"))
+
+
+def test_a_queue_or_an_exchange_that_a_permission_has_to_list_closes_no_connection(cluster):
+    everything = dict.fromkeys(("configure", "write", "read"), ".*")
+    users = {
+        "reader": {"role": "consumer"},
+        "writer": {"role": "producer"},
+        "app": {"role": "application", "permissions": {"shop": everything}},
+    }
+    apply_topology(cluster, {"shop": {"queues": {"prices": {}}, "exchanges": {"in": {}}}}, users)
+    before = cluster.get("permissions")
+    with connect(cluster, "reader", "shop") as reader, connect(cluster, "writer", "shop") as writer:
+        added = {"queues": {"prices": {}, "later": {}}, "exchanges": {"in": {}, "more": {}}}
+        apply_topology(cluster, {"shop": added}, users)
+        assert cluster.get("permissions") != before
+        assert reader.channel().basic_get("later") == (None, None, None)
+        channel = writer.channel()
+        channel.confirm_delivery()
+        channel.basic_publish("more", "", b"")
+
+
+def test_only_an_administrator_changes_permissions_by_the_jobs_path(cluster):
+    grant_rights(cluster, stayer=RIGHTS)
+    cluster.put("users", "policymaker", password="policymaker", tags="policymaker")
+    wider = [{"user": "stayer", "vhost": "shop", "configure": ".*", "write": ".*", "read": ".*"}]
+    assert cluster.request("PUT", "warren", "permissions", body=wider, user="policymaker")[0] == 401
+    assert cluster.get("permissions", "shop", "stayer")["read"] == RIGHTS["read"]
 
 
 def test_only_the_connection_with_a_rotated_password_is_closed(cluster):

@@ -40,6 +40,11 @@ class Ledger:
         wanted = self.count(region) + more
         poll_until(lambda: self.count(region) >= wanted, lambda: self.sessions)
 
+    def list_pauses(self) -> list[float]:
+        """Returns the seconds without a confirm between one connection and the next."""
+        pairs = itertools.pairwise(self.sessions)
+        return [round(later.first_confirm - earlier.last_sent, 1) for earlier, later in pairs]
+
     def list_overlaps(self) -> list[tuple[Session, Session]]:
         """Returns the connections to different regions that got confirms at the same time."""
         return [

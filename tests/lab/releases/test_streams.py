@@ -17,9 +17,11 @@ from tests.lab.replication.readers import StreamRegion
 from tests.lab.replication.tariffs import read_tariff, retain_tariff
 from tests.lab.waiting import poll_until
 from tests.releases import BASELINE, COMMITS
+from tests.support.series import fit_to_series
 from tests.support.stream_client import Stream
 from warren.clients.stack.queues import SMALLEST_JUMP
 from warren.components.shared.stack_outputs import parse_stack_outputs
+from warren.lab.images import DEBIAN_SERIES
 from warren.plan.comparison.versions import checkout
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
@@ -29,7 +31,7 @@ class Upgraded(Replicated):
     """One broker in each region."""
 
     def adapt(self, config) -> None:
-        super().adapt(config)
+        super().adapt(fit_to_series(config, DEBIAN_SERIES))
         config["warren:regions"]["east"]["broker"] = {"replicas": 1}
 
     def deploy(self, code: Path, epoch=1) -> None:

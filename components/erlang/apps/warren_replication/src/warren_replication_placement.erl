@@ -47,6 +47,8 @@
 -define(MISMATCH, {offset, <<"warren.mismatch">>}).
 %% Offsets that a jump leaves out at least: a day at 100,000 messages a second.
 -define(JUMP, 10_000_000_000).
+%% The most offsets that are left out at once, in 65,536 chunks. RabbitMQ 4.3 begins each stream at 0.
+-define(FARTHEST, (1 bsl 47)).
 %% The most messages and bytes of a chunk that joins several runs.
 -define(MESSAGES, 4096).
 -define(BYTES, 262_144).
@@ -149,6 +151,8 @@ note_mismatch(#{origin := {_, _, Index}}, #plan{next = Next, tracking = Tracking
 
 -spec add_gap(Until :: offset(), Copy :: 0 | 1, #plan{}) -> #plan{}.
 add_gap(Until, _, #plan{next = Next} = Plan) when Next >= Until -> Plan;
+add_gap(Until, _, #plan{next = Next}) when Until - Next > ?FARTHEST ->
+    exit({text, "its initial offset needs RabbitMQ 4.4 in this region. Upgrade it, and delete this copy"});
 add_gap(Until, Copy, #plan{next = Next, drafts = Drafts} = Plan) ->
     Width = min(Until - Next, warren_replication_chunks:widest_gap()),
     Gap = #{gap => Width, tracking => #{?COPY => Copy}},

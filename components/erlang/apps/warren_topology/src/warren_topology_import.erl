@@ -23,6 +23,8 @@
 
 -define(STAGES, [routes, rings, diversions, upstreams, upstream_sets, links, admissions, limits]).
 
+-define(PERMISSIONS, "/api/warren/permissions").
+
 %% Keys of policies that count only when a queue is created.
 -define(AT_CREATION,
         [<<"stream-max-segment-size-bytes">>, <<"initial-cluster-size">>, <<"queue-leader-locator">>]).
@@ -37,9 +39,20 @@ import_document(Client, Document) ->
     lists:foreach(
       fun(Stage) ->
               set_overflows(Client, warren_topology_overflows:build_document(Client, Stage)),
+              change_permissions(Client, section(<<"permissions">>, Stage)),
               warren_topology_restarts:change_and_wait(Client, fun() -> post_definitions(Client, Stage) end)
       end, split_into_stages(Document, ByVhost)),
     warren_topology_log:info("imported ~ts", [warren_topology_document:summarize(Document)]).
+
+%% The import then finds them as they are, and closes no connection (warren_broker_permissions). A broker of
+%% an earlier release, which another team's job may meet, lacks the path.
+-spec change_permissions(client(), [object()]) -> ok.
+change_permissions(_, []) -> ok;
+change_permissions(Client, Permissions) ->
+    case warren_topology_http:put(Client, ?PERMISSIONS, json:encode(Permissions)) of
+        {Code, _} when Code =:= 204; Code =:= 404; Code =:= 405 -> ok;
+        Other -> warren_topology_log:fail_on_answer(?PERMISSIONS, Other)
+    end.
 
 %% A classic queue reads its policy when it gets round to the broker's notice, and does not say when.
 -spec set_overflows(client(), document()) -> ok.
