@@ -77,7 +77,7 @@ RabbitMQCluster:
     - management=dict(host="ui.example.com", tls_secret="ui", allowed_sources=SOURCES) -> Ingress
     - existing_namespace=True -> ConfigMap east
     - password_generations=dict(admin=2) -> RandomPassword
-    - image="example.com/rabbitmq:4.3.9" -> Job east-rollout
+    - image="example.com/rabbitmq:4.4.2" -> Job east-rollout
     - version="4.3", image="rabbitmq:4.3" after version="4.2", image="rabbitmq:4.2" -> Job east-prepare
     - version="4.2", image="rabbitmq:4.2" -> refused, (version)
     - image_pull_policy="Always" -> Job east-rollout

@@ -49,7 +49,7 @@ def test_the_promotion_waits_for_nothing_and_the_next_update_changes_nothing():
 
 
 def test_a_failover_that_is_tried_again_still_holds_and_the_next_update_applies_the_rest():
-    program = write_program(LOST, queues=("work", "new"), image="typo/rabbitmq:4.3", replicas=5)
+    program = write_program(LOST, queues=("work", "new"), image="typo/rabbitmq:4.4", replicas=5)
     failed = deploy(write_program(FIRST)).prepare_next(failing=("west-promotion",)).run(program)
     assert failed.list_changes() == ROLES
     assert "has opened" not in str(failed.exported)

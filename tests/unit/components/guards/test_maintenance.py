@@ -51,7 +51,7 @@ def read_target(update, region="east"):
         ({}, {"storage": "40Gi"}, {"storage": "40Gi"}),
         ({}, {"storage_class": "fast"}, {"storage_class": "fast"}),
         ({}, {"cookie_generation": 2}, {"cookie_generation": "2"}),
-        (OLD, {}, {"series": "4.3", "oldest_series": "4.2"}),
+        (OLD, {"version": "4.3"}, {"series": "4.3", "oldest_series": "4.2"}),
     ],
 )
 def test_a_change_that_kubernetes_does_not_make_has_a_job_before_the_brokers(before, after, target):
@@ -89,7 +89,7 @@ def test_a_cluster_of_an_earlier_release_is_looked_after(arguments, is_due):
     ("before", "after", "reason"),
     [
         ({}, {"storage": "10Gi"}, r"can't shrink from 20Gi to 10Gi \(storage\)"),
-        ({"image": "rabbitmq:4.1", "version": "4.1"}, {}, r"Upgrade to 4\.2 first"),
+        ({"image": "rabbitmq:4.1", "version": "4.1"}, {"version": "4.3"}, r"Upgrade to 4\.2 first"),
     ],
 )
 def test_an_impossible_change_is_refused_before_any_resource(before, after, reason):

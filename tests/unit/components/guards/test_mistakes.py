@@ -55,7 +55,7 @@ def test_only_an_update_that_changes_the_image_says_how_to_see_a_failed_pull(mon
     monkeypatch.setattr("pulumi.log.info", said.append)
     deployed.prepare_next().run(write_program())
     assert said == []
-    deployed.prepare_next().run(write_program(image="rabbitmq:4.3.66"))
+    deployed.prepare_next().run(write_program(image="rabbitmq:4.4.66"))
     assert "`warren status --stack " in said[0]
 
 

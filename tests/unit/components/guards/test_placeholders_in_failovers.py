@@ -56,7 +56,7 @@ def test_the_zone_does_not_stay_with_the_lost_primary():
 
 def test_the_jobs_of_a_retry_take_no_undeployed_image():
     first = deploy(write_program(FIRST, replicas=3))
-    program = write_program(LOST, replicas=3, image="typo/rabbitmq:4.3")
+    program = write_program(LOST, replicas=3, image="typo/rabbitmq:4.4")
     tried = make_placeholder(first, find_urn(first, ":StatefulSet::west"), program)
     tried.outputs[find_urn(tried, ":Promotion::west")] = {}  # west has not opened
     retry = forget_jobs(tried).run(program)

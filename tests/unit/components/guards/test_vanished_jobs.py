@@ -5,7 +5,7 @@ from tests.unit.components.guards.updates import deploy
 from warren.components.settings.values import parse_quantity
 
 EDIT = {
-    "image": "typo/rabbitmq:4.3",
+    "image": "typo/rabbitmq:4.4",
     "image_pull_secrets": ["missing"],
     "pods": {"env": {"TOKEN": {"secret_name": "missing", "key": "token"}}},
 }

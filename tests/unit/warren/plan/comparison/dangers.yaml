@@ -17,7 +17,7 @@
           queues:
             orders.work: { message_ttl: 1h, max_length: 10, max_length_bytes: 1000, overflow: drop-head, delivery_limit: 2 }
   says: |
-    RabbitMQ is downgraded, rabbitmq:4\.3-management -> rabbitmq:4\.2-management, which it does not
+    RabbitMQ is downgraded, rabbitmq:4\.4\.2-management -> rabbitmq:4\.2-management, which it does not
     A PersistentVolumeClaim can't shrink
     The AMQPS load balancer is opened to the public internet
     Port 5671 is opened to the public internet
