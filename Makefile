@@ -89,7 +89,7 @@ test-brokers-quick: venv
 		tests/brokers/test_discards.py::test_purges_and_deletions_end_what_was_to_be_restored \
 		tests/brokers/test_discards.py::test_queues_stay_empty_that_are_purged_or_deleted_while_they_fill \
 		tests/brokers/test_discards.py::test_stream_that_is_declared_again_loses_its_old_messages_in_the_old_primary \
-		tests/brokers/test_rings.py \
+		tests/brokers/test_rings.py tests/brokers/test_stomp_queues.py tests/brokers/test_newer_series.py \
 		--ignore tests/brokers/links/test_links.py
 
 test-brokers: venv ## the plugin and the links in bare brokers on loopback, without Kubernetes

@@ -21,6 +21,10 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES
+from warren.lab.generic_archive import VARIABLE
+from warren.lab.images import DEFAULT_RABBITMQ
+
 MAKE = ("make", "--no-print-directory")
 STATISTICS = Path("/proc/stat")
 HUNDREDTHS = 100
@@ -131,6 +135,11 @@ def main() -> int:
     print(format_summary([*stages, whole]), flush=True)
     for reason, count in skipped.most_common():
         print(f"{count} skipped: {reason}")
+    if any(name.startswith("test") for name in options.names):
+        for series in sorted({*TESTED_SERIES} - {DEFAULT_RABBITMQ}):
+            print(
+                f"not tested: RabbitMQ {series}. The brokers ran {DEFAULT_RABBITMQ}; see {VARIABLE}"
+            )
     return 0 if whole.passed else 1
 
 

@@ -1,5 +1,6 @@
 # Every night: all tests on real brokers, `warren drill` there and back under load among them, whose report is
 # kept, and those of the real Pulumi engine. It runs on the lab, so that a fault costs nobody a message.
+# Both run with RabbitMQ's own archive of each release that is a default image.
 # Beside them, the clouds' resources go through their real providers, without an account, and the default
 # image runs on kind. The guards also run with the newest SDK of Pulumi, before users meet it.
 name: nightly
@@ -17,7 +18,11 @@ concurrency:
 
 jobs:
   lab:
-    name: tests on the lab
+    name: tests on the lab, RabbitMQ ${{ matrix.rabbitmq }}
+    strategy:
+      fail-fast: false
+      matrix:
+        rabbitmq: [4.3.9, 4.4.2]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     permissions:
@@ -51,10 +56,18 @@ jobs:
           sudo apt-get update
           sudo apt-get install --yes debian-archive-keyring php-cli php-amqp php-symfony-amqp-messenger \
             php-symfony-event-dispatcher
+      - name: Download RabbitMQ
+        run: |
+          gh release download "v$RELEASE" --repo rabbitmq/rabbitmq-server \
+            --pattern "rabbitmq-server-generic-unix-$RELEASE.tar.xz" --output "$RUNNER_TEMP/rabbitmq.tar.xz"
+        env:
+          GH_TOKEN: ${{ github.token }}
+          RELEASE: ${{ matrix.rabbitmq }}
       - name: Test
         run: >-
           sudo env "PATH=$PATH" PULUMI_SKIP_UPDATE_CHECK=true "WARREN_DRILL_REPORT=$WARREN_DRILL_REPORT"
-          'WARREN_REQUIRE=root|pulumi|frameworks' make --keep-going test-brokers test-lab-shared test-lab-own
+          "WARREN_RABBITMQ=$RUNNER_TEMP/rabbitmq.tar.xz" 'WARREN_REQUIRE=root|pulumi|frameworks'
+          make --keep-going test-brokers test-lab-shared test-lab-own
         env:
           WARREN_DRILL_REPORT: ${{ github.workspace }}/drill.html
       - name: End the lab
@@ -63,12 +76,16 @@ jobs:
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: always()
         with:
-          name: drill
+          name: drill-${{ matrix.rabbitmq }}
           path: drill.html
           if-no-files-found: error
 
   engine:
-    name: tests with Pulumi's CLI
+    name: tests with Pulumi's CLI, RabbitMQ ${{ matrix.rabbitmq }}
+    strategy:
+      fail-fast: false
+      matrix:
+        rabbitmq: [4.3.9, 4.4.2]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     permissions:
@@ -92,7 +109,16 @@ jobs:
       - name: Install two of the clients
         run: sudo apt-get update && sudo apt-get install --yes php-cli php-amqplib amqp-tools
       - run: make venv
-      - run: sudo env "PATH=$PATH" 'WARREN_REQUIRE=root|pulumi' .venv/bin/python -m pytest tests/pulumi -m engine
+      - name: Download RabbitMQ
+        run: |
+          gh release download "v$RELEASE" --repo rabbitmq/rabbitmq-server \
+            --pattern "rabbitmq-server-generic-unix-$RELEASE.tar.xz" --output "$RUNNER_TEMP/rabbitmq.tar.xz"
+        env:
+          GH_TOKEN: ${{ github.token }}
+          RELEASE: ${{ matrix.rabbitmq }}
+      - run: >-
+          sudo env "PATH=$PATH" "WARREN_RABBITMQ=$RUNNER_TEMP/rabbitmq.tar.xz" 'WARREN_REQUIRE=root|pulumi'
+          .venv/bin/python -m pytest tests/pulumi -m engine
 
   newest-sdk:
     name: the guards with Pulumi's newest SDK

@@ -74,7 +74,9 @@ def test_the_standby_gets_all_definitions(roles):
 
 def test_each_line_of_the_metrics_stays_one_sample(roles):
     primary, _ = roles
-    wait_until(lambda: f'queue="odd{len(TEXTS) - 1}"' in primary.fetch_page("/metrics"))
+    # RabbitMQ 4.4 refuses the arguments of the last ones.
+    last = max(name for name in primary.evaluate(_COUNT_MESSAGES) if name.startswith("odd"))
+    wait_until(lambda: f'queue="{last}"' in primary.fetch_page("/metrics"))
     query = urlencode({"family": "queue_coarse_metrics", "queue": UTF8_PATTERN})
     for voter in roles:
         for page in (

@@ -17,6 +17,7 @@ import yaml
 from tests.support.paths import PROJECT
 from tests.support.patience import PATIENCE
 from tests.support.programs import run_actionlint
+from warren.components.settings.rabbitmq.tested_series import TESTED_IMAGES
 from warren.setup.new_project import runner_check
 
 ROOT = Path(__file__).parents[3]
@@ -371,6 +372,13 @@ def test_runner_without_allowed_addresses_is_refused_before_deploying() -> None:
 
 def test_guards_meet_the_newest_sdk_each_night() -> None:
     assert "make test-newest-sdk" in [step.get("run") for step in steps(FOLDER / "nightly.yaml")]
+
+
+@pytest.mark.parametrize("job", ["lab", "engine"])
+def test_each_default_image_has_its_release_tested_each_night(job):
+    jobs = yaml.safe_load((FOLDER / "nightly.yaml").read_text("utf-8"))["jobs"]
+    releases = jobs[job]["strategy"]["matrix"]["rabbitmq"]
+    assert [f"rabbitmq:{one}-management" for one in releases] == list(TESTED_IMAGES.values())
     recipe = run("make", "--dry-run", "--directory", str(ROOT), "test-newest-sdk").stdout
     assert re.search(r"--upgrade-package pulumi .*pytest .*components/guards", recipe, re.S)
 

@@ -16,6 +16,7 @@ from warren.setup.migration.clusters import MigrationClusters
 from warren.setup.migration.links import (
     CONSUMER_ARGUMENT,
     UPSTREAM_SET,
+    Direction,
     connection_name,
     list_federated_vhosts,
     list_migration_shovels,
@@ -29,6 +30,8 @@ Phase = Literal["stopped", "started", "returning", "finished"]
 QueueKind = Literal["federated", "drained", "stream", "temporary", "missing"]
 Carrier = Literal["", "federation", "shovel", "shovel back"]
 _Key = tuple[str, str]
+
+_LENGTH_LIMITS = ("max-length", "max-length-bytes")
 
 
 @dataclass(frozen=True)
@@ -55,6 +58,7 @@ class MigratingQueue:
         new: Its counts in the primary; None if it is not there.
         link: What carries its messages now.
         fault: Why that does not run; "" if it does.
+        lossy: The directions in which a shovel would lose messages if its destination is full.
     """
 
     vhost: str
@@ -64,6 +68,7 @@ class MigratingQueue:
     new: QueueCounts | None
     link: Carrier
     fault: str
+    lossy: Sequence[Direction] = ()
 
     def __str__(self) -> str:
         return f"{self.vhost.removesuffix('/')}/{self.name}"
@@ -162,9 +167,15 @@ def fetch_migration_state(sides: MigrationClusters) -> MigrationState:
             carrier = "shovel back", explain_fault(running.get(shovel))
         elif kind == "federated" and vhost in federating_vhosts:
             carrier = "federation", explain_fault(links.get(key))
-        return MigratingQueue(
-            vhost, name, kind, side, new[key][1] if key in new else None, *carrier
-        )
+        if key not in new:
+            return MigratingQueue(vhost, name, kind, side, None, *carrier)
+        (other, counts) = new[key]
+        ends: dict[Direction, bool] = {
+            "in": _drops_rejected(item, other),
+            "back": _drops_rejected(other, item),
+        }
+        lossy: list[Direction] = [direction for direction, drops in ends.items() if drops]
+        return MigratingQueue(vhost, name, kind, side, counts, *carrier, lossy)
 
     queues = [describe_queue(key) for key in sorted(old) if key[0] in vhosts]
     phase: Phase = "started" if federating_vhosts else "finished" if finished else "stopped"
@@ -225,6 +236,26 @@ def _classify_queue(item: JsonMapping, *, present: bool, federated: bool) -> Que
     if not present:
         return "missing"
     return "federated" if federated else "drained"
+
+
+def _drops_rejected(source: JsonMapping, destination: JsonMapping) -> bool:
+    """A shovel tries a rejected message again at once, and each attempt counts as a delivery."""
+
+    def read_setting(queue: JsonMapping, key: str) -> object:
+        arguments = dict[str, object](queue.get("arguments") or {})
+        policy = dict[str, object](queue.get("effective_policy_definition") or {})
+        return arguments.get(f"x-{key}", policy.get(key))
+
+    # RabbitMQ reports its default limit from 4.0 on.
+    limit = source.get("delivery_limit", read_setting(source, "delivery-limit"))
+    return (
+        source.get("type") == "quorum"
+        and isinstance(limit, int)
+        and limit >= 0
+        and read_setting(source, "dead-letter-exchange") is None
+        and str(read_setting(destination, "overflow")).startswith("reject-publish")
+        and any(read_setting(destination, key) is not None for key in _LENGTH_LIMITS)
+    )
 
 
 def _count_clients(connections: Sequence[JsonMapping]) -> dict[str, int]:

@@ -14,7 +14,12 @@ from warren.project.progress import Progress
 from warren.project.suggestions import suggest_command
 from warren.setup.migration import links
 from warren.setup.migration.clusters import MigrationClusters, OldClusterError
-from warren.setup.migration.state import FINISHED_PARAMETER, MigrationState, fetch_migration_state
+from warren.setup.migration.state import (
+    FINISHED_PARAMETER,
+    MigratingQueue,
+    MigrationState,
+    fetch_migration_state,
+)
 from warren.setup.migration.text import warn_of_delays
 
 POLL_SECONDS = 2.0
@@ -61,6 +66,7 @@ def plan_drain(
             2,
         )
     queues = [queue for queue in state.queues if queue.needs_drain]
+    _refuse_losses(queues, "in", state.old)
 
     def run() -> None:
         links.add_shovels_and_exchanges(
@@ -85,6 +91,7 @@ def plan_move_back(clusters: MigrationClusters, state: MigrationState, progress:
         )
     clusters.old.require_impersonator()
     queues = [queue for queue in state.queues if queue.is_movable]
+    _refuse_losses(queues, "back", state.primary)
 
     def run() -> None:
         links.set_federated_vhosts(clusters, ())
@@ -147,6 +154,18 @@ def plan_finish(
         f"disconnect from {state.old}, if it stays empty and unused for {quiet_seconds:.0f} s"
     )
     return Step(f"{description}. {warn_of_delays(state)}" if state.delayed else description, run)
+
+
+def _refuse_losses(
+    queues: Sequence[MigratingQueue], direction: links.Direction, source: str
+) -> None:
+    if lossy := [queue for queue in queues if direction in queue.lossy]:
+        raise WarrenError(
+            f"A shovel could lose messages of {join_first(lossy)}: the other side rejects them when it is "
+            f"full, and {source} drops them at its delivery limit.",
+            f"Nothing was changed. In {source}, give these queues a dead-letter exchange or no delivery "
+            "limit (-1), by a policy.",
+        )
 
 
 def _refuse_while_in_use(now: MigrationState, before: MigrationState) -> None:

@@ -1,7 +1,7 @@
 %% The last part of the image check: it lets RabbitMQ start, tries its behaviour, and ends the broker.
 -module(warren_agent_trial).
 
--export([start/0, start/1, run_trials/1]).
+-export([start/0, start/1, try_broker/1, run_trials/1]).
 
 -type trial() :: {Behaviour :: string(), fun(() -> term())}.
 
@@ -13,12 +13,14 @@ start() -> start([]).
 start(Modules) ->
     %% RabbitMQ starts other nodes, which need no check.
     true = os:unsetenv("ERL_AFLAGS"),
-    _ = spawn(fun() ->
-                      await_broker(),
-                      Own = {"keep a global parameter for an agent", fun try_parameter/0},
-                      end_check(run_trials([Own | [One || Module <- Modules, One <- Module:list_trials()]]))
-              end),
+    _ = spawn(?MODULE, try_broker, [Modules]),
     ok.
+
+-spec try_broker([module()]) -> no_return().
+try_broker(Modules) ->
+    await_broker(),
+    Own = {"keep a global parameter for an agent", fun try_parameter/0},
+    end_check(run_trials([Own | [One || Module <- Modules, One <- Module:list_trials()]])).
 
 %% `erl` reports that it has started when RabbitMQ's boot has returned. A boot that fails ends the node.
 -spec await_broker() -> ok.

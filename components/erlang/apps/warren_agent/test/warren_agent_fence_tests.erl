@@ -13,7 +13,7 @@ put(Table, Key, Value) -> true = ets:insert(Table, {Key, Value}), ok.
 %% A cluster of one broker, with a table of what it holds.
 broker(Table) ->
     warren_agent_fake:broker(
-      #{{warren_replication, fence_users} => [],
+      #{{warren_replication, fence_users} => [], {rabbit_runtime_parameters, value_global} => not_found,
         parameters => fun(Name) -> case held(Table, Name) of
                                        none -> none;
                                        Value -> {runtime_parameters, Name, Value}
@@ -212,8 +212,8 @@ closing_region_is_reachable_until_a_slow_broker_answers_test() ->
 
 failed_read_changes_nothing_test() ->
     {Table, #{broker := Broker} = Context, Tick} = begun(#{}),
-    Broken = Context#{broker := fun(rabbit_khepri, get, _) -> {error, timeout}; (M, F, A) -> Broker(M, F,
-                                                                                                    A) end},
+    Broken = Context#{broker := fun(rabbit_khepri, get_many, _) -> {error, timeout};
+                                   (M, F, A) -> Broker(M, F, A) end},
     ?assertEqual(#{<<"x">> => ?LIMITS}, warren_agent_fence:tick(#{<<"x">> => ?LIMITS}, Broken)),
     ?assertEqual({0, 1}, {held(Table, gate), warren_agent_cache:get({failures, warren_agent_fence}, 0)}),
     ?assertEqual(unknown, warren_agent_fence:status()),

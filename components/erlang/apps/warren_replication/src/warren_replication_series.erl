@@ -45,8 +45,11 @@ list_annotations() -> [ttl, delivery_count, dt].
 %% Returns the algorithms of password hashes that all brokers of this region know.
 -spec list_hashes() -> [module()].
 list_hashes() ->
-    [rabbit_password_hashing_sha256, rabbit_password_hashing_sha512, rabbit_password_hashing_md5
-     | [rabbit_password_hashing_pbkdf2_sha256 || has_new_flag()]].
+    Older = [rabbit_password_hashing_sha256, rabbit_password_hashing_sha512, rabbit_password_hashing_md5],
+    case has_new_flag() of
+        true -> [rabbit_password_hashing_pbkdf2_sha256 | Older];
+        false -> Older
+    end.
 
 %% Returns the calls by which STOMP declares and consumes queues in 4.4. In 4.3 it has a channel. Pure.
 -spec list_stomp_calls() -> [mfa()].

@@ -76,6 +76,8 @@ is_refused(Broker, [Section, Vhost | _]) when Section =:= <<"queues">>; Section 
 is_refused(_, _) -> false.
 
 answer(_, get, [Name], _) when Name =:= <<"whoami">>; Name =:= <<"overview">> -> ok(#{name => admin});
+answer(Broker, get, [<<"definitions">>], _) -> ok(#{users => below(Broker, [<<"users">>])});
+answer(_, put, [<<"warren">>, <<"permissions">>], _) -> {204, <<>>};
 answer(Broker, get, [<<"operator-policies">>, Vhost], _) ->
     ok([Value#{<<"name">> => Name} || #{<<"name">> := Name, <<"value">> := Value}
             <- below(Broker, [<<"parameters">>, <<"operator_policy">>, Vhost])]);

@@ -101,6 +101,22 @@ def test_the_advice_follows_from_the_state_of_both_clusters(make_migration, old,
     assert advice in advise_next_step(fetch_migration_state(make_migration(old, new)), "it")
 
 
+@pytest.mark.parametrize(
+    "remedy", [{"delivery_limit": "unlimited"}, {"arguments": {"x-dead-letter-exchange": ""}}]
+)
+def test_no_shovel_drains_a_queue_that_would_drop_what_a_full_one_rejects(make_migration, remedy):
+    source = queue(messages=3, type="quorum", delivery_limit=20)
+    full = queue(effective_policy_definition={"max-length": 1, "overflow": "reject-publish"})
+
+    def plan(**changes):
+        clusters = make_migration({"queues": [source | changes]}, {"queues": [full]})
+        return steps.plan_drain(clusters, fetch_migration_state(clusters), print)
+
+    with pytest.raises(WarrenError, match="could lose messages of /work"):
+        plan()
+    assert plan(**remedy) is not None
+
+
 def test_queues_that_cannot_migrate_are_listed(make_migration):
     queues = [
         queue("log", type="stream"),
