@@ -6,7 +6,8 @@ common:
   domain: mq.example.com
   regions: { east: { cloud: existing, context: east } }
   dr: { primary: east }
-  broker: { service: { allowed_sources: [198.51.100.0/24] } }
+  # Without a version, the way back from a changed one would keep that.
+  broker: { version: "4.3", service: { allowed_sources: [198.51.100.0/24] } }
 
 # A key is changed in the first stack that writes it, or else its object. So write it where it has an effect.
 # A test's time grows with the size of its stack.
