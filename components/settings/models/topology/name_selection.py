@@ -1,8 +1,7 @@
 """Patterns for "the declared names" that stay the same when a queue or an exchange is added.
 
-Since 4.3.9, RabbitMQ closes a user's connections at any change of its permission
-(`rabbit_auth_backend_internal:close_connections_on_change/4`), and a list of names soon exceeds the length of
-a pattern. So a pattern says what a declared name is not: reserved, or one of an application.
+A list of names soon exceeds the length of a pattern. So a pattern says what a declared name is not: reserved,
+or one of an application.
 """
 
 from __future__ import annotations

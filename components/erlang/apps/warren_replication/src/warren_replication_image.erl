@@ -27,7 +27,8 @@ check_series(Named) ->
         Series ->
             Series =:= Named
                 orelse file:read_file("/etc/warren-untested-" ++ Series) =:= {ok, <<>>}
-                orelse refuse_image(["has RabbitMQ ", Version, ", but broker.version is ", Named]),
+                orelse end_check(["has RabbitMQ ", Version, ", but broker.version is ", Named,
+                                  ". Write the image's series there, or use an image of ", Named]),
             ok
     end.
 
@@ -61,8 +62,12 @@ check_records() ->
 
 -spec refuse_image(unicode:chardata()) -> no_return().
 refuse_image(Reason) ->
-    io:format("FAILED: this image ~ts. Stay with the image before it (broker.version, broker.image), or use "
-              "a release of warren that knows this one.~n", [Reason]),
+    end_check([Reason, ". Stay with the image before it (broker.version, broker.image), or use a release of "
+               "warren that knows this one"]).
+
+-spec end_check(unicode:chardata()) -> no_return().
+end_check(Text) ->
+    io:format("FAILED: this image ~ts.~n", [Text]),
     halt(1).
 
 %% Returns those of the functions that no module on the code path exports.
