@@ -41,6 +41,22 @@ def test_delayed_messages_come_neither_early_nor_never_after_a_promotion(pair, p
     assert (count_delayed(old, name), old.count(name), new.count(name)) == (50, 50, 0)
 
 
+def test_a_delayed_message_that_the_lost_region_brings_back_is_still_delayed(pair):
+    old, new = pair.primary, pair.standby
+    old.declare("mixed")
+    publish_delayed(old, "mixed", [b"restored"], now_ms() + DAY)
+    new.catch_up(old)
+    pair.switch_over()
+    publish_delayed(new, "mixed", [b"sooner"], now_ms() + DAY // 2)
+    old.catch_up(new)
+    pair.cut(old)
+    publish_delayed(new, "mixed", [b"only here"], now_ms() + DAY // 4)
+    pair.fail_over()
+    pair.heal()
+    pair.wait_until_handed_over(new)
+    assert (count_delayed(old, "mixed"), old.count("mixed"), new.count("mixed")) == (3, 3, 0)
+
+
 def test_a_delayed_message_from_a_backup_keeps_its_time(pair):
     old, new = pair.primary, pair.standby
     old.declare("saved", "restored")

@@ -76,8 +76,7 @@ def test_no_message_role_or_record_is_lost_on_the_way_to_the_next_series(tmp_pat
         for region in (west, east):
             before = region.evaluate(_READ_PARAMETERS)
             region.evaluate("ok = rabbit_feature_flags:enable_all()")
-            swapped = ["warren_ballot", "warren_role"]
-            wait_for_value(lambda region=region: sorted(region.evaluate(_LIST_OLD_KEYS)), swapped)
+            wait_for_value(lambda region=region: region.evaluate(_LIST_OLD_KEYS), [])
             assert before.items() <= region.evaluate(_READ_PARAMETERS).items()
             run_traffic()
         regions.switch_over()

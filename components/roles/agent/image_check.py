@@ -47,7 +47,7 @@ _DIRECTORY = "/etc/warren-check"
 ENVIRONMENT = JOB_ENV | {
     "ERL_EPMD_ADDRESS": "127.0.0.1",
     "RABBITMQ_ENABLED_PLUGINS_FILE": "/tmp/none",  # noqa: S108
-    "RABBITMQ_LOGS": "/tmp/log",  # noqa: S108
+    "RABBITMQ_LOGS": "/tmp/log",  # noqa: S108 - a failed boot is printed all the same
     "RABBITMQ_MNESIA_BASE": "/tmp/data",  # noqa: S108
     "RABBITMQ_NODENAME": "check@localhost",
     "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "+S 1:1 -rabbit tcp_listeners [] "

@@ -1,7 +1,7 @@
 %% Reads and writes RabbitMQ's global parameters, which it keeps in its metadata store, by Raft.
 %%
 %% A parameter's key is an atom in RabbitMQ 4.3. Once the feature flag of 4.4 is on, a new parameter has a
-%% binary, and an old one either.
+%% binary, and an old one gets it (warren_replication_rekeying). A swap at that moment fails, as for a change.
 -module(warren_agent_parameter).
 
 -export([read/2, write/3, read_latest/2, swap/4, decode_json/1]).
@@ -15,12 +15,8 @@
 -spec read(broker(), atom()) -> warren_agent_broker:answer(term()).
 read(Broker, Name) ->
     maybe
-        {ok, not_found} ?= read_key(Broker, Name),
-        {ok, <<Key/binary>>} ?= choose_new_key(Broker, Name),
-        read_key(Broker, Key)
-    else
-        {ok, Name} -> {ok, not_found};
-        Answer -> Answer
+        {ok, {_, Value}} ?= look_up(Broker, Name),
+        {ok, Value}
     end.
 
 -spec write(broker(), atom(), term()) -> ok | {error, term()}.
@@ -70,24 +66,38 @@ swap(Broker, Name, Old, New) ->
 decode_json(Text) when is_binary(Text) -> try json:decode(Text) catch error:Reason -> {invalid, Reason} end;
 decode_json(Other) -> {invalid, Other}.
 
--spec read_key(broker(), key()) -> warren_agent_broker:answer(term()).
-read_key(Broker, Key) -> warren_agent_broker:call(Broker, rabbit_runtime_parameters, value_global, [Key]).
+%% Returns a parameter's key and value. Only 4.4 knows the flag, and takes a binary.
+-spec look_up(broker(), atom()) -> warren_agent_broker:answer({key(), not_found | term()}).
+look_up(Broker, Name) ->
+    maybe
+        {ok, {_, not_found}} ?= read_key(Broker, Name),
+        {ok, Stability} ?= warren_agent_broker:call(Broker, rabbit_feature_flags, get_stability, [?FLAG]),
+        case Stability of
+            undefined -> {ok, {Name, not_found}};
+            _ -> read_key(Broker, atom_to_binary(Name))
+        end
+    end.
+
+-spec read_key(broker(), key()) -> warren_agent_broker:answer({key(), not_found | term()}).
+read_key(Broker, Key) ->
+    maybe
+        {ok, Value} ?= warren_agent_broker:call(Broker, rabbit_runtime_parameters, value_global, [Key]),
+        {ok, {Key, Value}}
+    end.
 
 %% Returns the key that a parameter has, or would get.
 -spec find_key(broker(), atom()) -> warren_agent_broker:answer(key()).
 find_key(Broker, Name) ->
-    case read_key(Broker, Name) of
-        {ok, not_found} -> choose_new_key(Broker, Name);
-        {ok, _} -> {ok, Name};
-        Error -> Error
-    end.
-
--spec choose_new_key(broker(), atom()) -> warren_agent_broker:answer(key()).
-choose_new_key(Broker, Name) ->
-    case warren_agent_broker:call(Broker, rabbit_feature_flags, is_enabled, [?FLAG, non_blocking]) of
-        {ok, false} -> {ok, Name};
-        {ok, _} -> {ok, atom_to_binary(Name)};
-        Error -> Error
+    maybe
+        {ok, {<<Binary/binary>>, not_found}} ?= look_up(Broker, Name),
+        case warren_agent_broker:call(Broker, rabbit_feature_flags, is_enabled, [?FLAG, non_blocking]) of
+            {ok, true} -> {ok, Binary};
+            {ok, _} -> {ok, Name};
+            Failed -> Failed
+        end
+    else
+        {ok, {Key, _}} -> {ok, Key};
+        {error, Reason} -> {error, Reason}
     end.
 
 -spec find_path(broker(), key() | {if_any, [key()]}) -> warren_agent_broker:answer(term()).

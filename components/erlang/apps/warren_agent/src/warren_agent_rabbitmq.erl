@@ -55,6 +55,7 @@ required_functions() ->
      {rabbit_db_rtparams, khepri_global_rp_path, 1},
      {rabbit_exchange, declare, 7}, {rabbit_exchange, delete, 3}, {rabbit_exchange, info, 2},
      {rabbit_exchange, list_names, 0}, {rabbit_exchange, lookup, 1},
+     {rabbit_feature_flags, get_stability, 1},
      {rabbit_feature_flags, is_enabled, 2},
      {rabbit_khepri, get_many, 2}, {rabbit_khepri, get_store_id, 0},
      {rabbit_networking, close_all_user_connections, 2}, {rabbit_networking, close_connection, 2},

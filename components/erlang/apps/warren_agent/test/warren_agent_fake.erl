@@ -9,7 +9,7 @@
 %% `parameters` stands for the metadata store of 4.3: a function from a name to a record, none or an error.
 broker(#{parameters := Read} = Answers) ->
     Store = #{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Key]) -> Key end,
-              {rabbit_feature_flags, is_enabled} => false, {rabbit_khepri, get_store_id} => store,
+              {rabbit_feature_flags, get_stability} => undefined, {rabbit_khepri, get_store_id} => store,
               {rabbit_runtime_parameters, value_global} =>
                   fun([Name]) -> case Read(Name) of {_, _, Value} -> Value; _ -> not_found end end,
               {rabbit_khepri, get_many} => fun([{if_any, [Name, _]}, #{favor := consistency}]) ->

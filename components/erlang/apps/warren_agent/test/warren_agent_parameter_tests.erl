@@ -14,12 +14,12 @@ a_value_that_has_changed_is_not_replaced_test() ->
                       {error, _} -> error
                   end || Old <- [stored, other, not_found]]).
 
-%% A broker of 4.4 with its feature flag on.
+%% A broker of 4.4, whose feature flag may have gone off again after a failure.
 broker_with(Values) ->
     Records = #{Key => {runtime_parameters, Key, Value} || Key := Value <- Values},
     warren_agent_fake:broker(
       #{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Key]) -> Key end,
-        {rabbit_feature_flags, is_enabled} => true, {rabbit_khepri, get_store_id} => store,
+        {rabbit_feature_flags, get_stability} => stable, {rabbit_khepri, get_store_id} => store,
         {rabbit_runtime_parameters, value_global} => fun([Key]) -> maps:get(Key, Values, not_found) end,
         {rabbit_khepri, get_many} => fun([{if_any, Keys}, _]) -> {ok, maps:with(Keys, Records)} end,
         {khepri, compare_and_swap} => fun([_, Key, Old, {_, Key, _}]) when Old =:= map_get(Key, Records) -> ok

@@ -5,7 +5,7 @@
 measure(Value) ->
     warren_agent_fake:agent(west),
     Broker = warren_agent_fake:broker(#{{rabbit_runtime_parameters, value_global} => Value,
-                                        {rabbit_feature_flags, is_enabled} => false}),
+                                        {rabbit_feature_flags, get_stability} => undefined}),
     warren_agent_revision:measure(warren_agent_fake:context(Broker)).
 
 the_record_is_reported_without_its_items_test() ->

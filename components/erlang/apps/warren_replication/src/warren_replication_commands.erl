@@ -1,7 +1,7 @@
 %% The commands that the plugin writes into a quorum queue's log, or reads from it.
 -module(warren_replication_commands).
 
--export([make_enqueue/2, read_message/1, make_checkout/3, make_removal/1, make_settle/2, make_retry/0,
+-export([make_enqueue/2, read_message/1, make_checkout/3, make_removal/1, make_settle/2, make_retry/1,
          make_purge/0, settle_dead_letters/3]).
 
 -type consumer() :: {Tag :: binary(), pid()}.
@@ -27,9 +27,9 @@ make_removal(Consumer) -> rabbit_fifo:make_checkout(Consumer, remove, #{}).
 -spec make_settle(ConsumerKey :: term(), Ids :: [non_neg_integer()]) -> tuple().
 make_settle(Key, Ids) -> rabbit_fifo:make_settle(Key, Ids).
 
-%% Makes all delayed messages ready.
--spec make_retry() -> tuple().
-make_retry() -> rabbit_fifo:make_delayed({retry, all}).
+%% Makes so many delayed messages ready, the earliest first.
+-spec make_retry(pos_integer()) -> tuple().
+make_retry(Count) -> rabbit_fifo:make_delayed({retry, Count}).
 
 -spec make_purge() -> tuple().
 make_purge() -> rabbit_fifo:make_purge().

@@ -46,8 +46,9 @@ forward_dead(#{vhost := Vhost} = Queue, Encoded, Until) ->
                                       Index <- warren_replication_ranges:to_list(Ranges)},
         Ttl = rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record),
         FindReason = fun({Index, Time, Content}) ->
-                             %% `undefined` is more than any number.
-                             Expiry = if_expired(min(Ttl, mc:ttl(Content)) =< Until - Time),
+                             %% `undefined` is more than any number. No message expires while it is delayed.
+                             IsDue = warren_replication_series:read_delivery_time(Content) =< Until,
+                             Expiry = if_expired(IsDue andalso min(Ttl, mc:ttl(Content)) =< Until - Time),
                              maps:get(aside, Queue, maps:get(Index, Marked, Expiry))
                      end,
         [forward_from(Record, Reason, Dead)

@@ -5,7 +5,8 @@
 
 -type message() :: warren_replication_payload:message().
 %% How many more messages and bytes a queue takes. consumers: whether it has any, and whether they keep up.
--type room() :: #{messages := integer(), bytes := integer(), consumers := none | idle | busy}.
+%% They are `idle` at an empty queue, and `waiting` if it has only delayed messages.
+-type room() :: #{messages := integer(), bytes := integer(), consumers := none | idle | waiting | busy}.
 
 -define(UNLIMITED, 1 bsl 58).
 %% Milliseconds.
@@ -37,6 +38,7 @@ read_room(Record) ->
           consumers => case Tags -- [warren_replication_expiry:consumer_tag()] of
                            [] -> none;
                            _ when Ready + Delayed =:= 0 -> idle;
+                           _ when Ready =:= 0 -> waiting;
                            _ -> busy
                        end}
     else
@@ -51,6 +53,7 @@ choose_messages(Sizes, Later, #{messages := Messages, bytes := Bytes, consumers 
         {0, _} -> {deliver, length(Sizes)};
         {Excess, none} -> {drop, Excess};
         {_, idle} -> {deliver, max(1, count_fitting(Sizes, Messages, Bytes))};
+        {_, waiting} -> {deliver, count_fitting(Sizes, Messages, Bytes)};
         {_, busy} -> {deliver, 0}
     end.
 

@@ -82,21 +82,19 @@ delete_parameter(Vhost, Component, Name) -> rabbit_db_rtparams:delete(Vhost, Com
 list_global_atoms() ->
     ets:select(rabbit_khepri_global_rtparam, [{{runtime_parameters, '$1', '_'}, [{is_atom, '$1'}], ['$1']}]).
 
-%% Moves a global parameter from its atom to its binary. A value that has the binary already is newer.
+%% Moves a global parameter from its atom to its binary, in one step. A value under the binary is newer.
 -spec rekey_global(atom()) -> ok.
 rekey_global(Name) ->
     Key = atom_to_binary(Name),
-    maybe
-        {runtime_parameters, Name, Value} ?= rabbit_db_rtparams:get(Name),
-        case rabbit_khepri:create(rabbit_db_rtparams:khepri_global_rp_path(Key),
-                                  {runtime_parameters, Key, Value}) of
-            ok -> ok;
-            {error, {khepri, mismatching_node, _}} -> ok
-        end,
-        rabbit_db_rtparams:delete(Name)
-    else
-        undefined -> ok
-    end.
+    [Old, New] = [rabbit_db_rtparams:khepri_global_rp_path(One) || One <- [Name, Key]],
+    rabbit_khepri:transaction(
+      fun() ->
+              case {khepri_tx:get(Old), khepri_tx:exists(New)} of
+                  {{ok, {_, _, Value}}, false} -> ok = khepri_tx:put(New, {runtime_parameters, Key, Value});
+                  _ -> ok
+              end,
+              ok = khepri_tx:delete(Old)
+      end, rw).
 
 %% The plugin has a branch of its own, which RabbitMQ ignores and no export of definitions has.
 -spec read_own([atom() | binary()]) -> none | term().

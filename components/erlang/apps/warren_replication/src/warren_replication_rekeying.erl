@@ -1,15 +1,13 @@
 %% Gives warren's global parameters the keys of RabbitMQ 4.4, as soon as its feature flag is on.
 %%
 %% RabbitMQ would do so at a parameter's next write, by deleting it and then storing the new value. In between
-%% the region would have no configuration, no fence or no journal, and for ever if the broker ends there.
+%% the region would have no role, no configuration or no journal, and for ever if the broker ends there.
 -module(warren_replication_rekeying).
 
 -export([run/1]).
 
 %% Milliseconds between two looks.
 -define(INTERVAL, 500).
-%% Agents replace these under the key that they have, and a copy could miss such a change.
--define(SWAPPED, [warren_role, warren_ballot, warren_returned]).
 
 -spec run(warren_replication_config:config()) -> no_return().
 run(Config) ->
@@ -22,5 +20,5 @@ run(Config) ->
 
 -spec list_names() -> [atom()].
 list_names() ->
-    [Name || Name <- warren_replication_metadata:list_global_atoms() -- ?SWAPPED,
+    [Name || Name <- warren_replication_metadata:list_global_atoms(),
              lists:prefix("warren_", atom_to_list(Name))].

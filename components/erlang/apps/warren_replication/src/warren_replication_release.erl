@@ -102,15 +102,20 @@ release_queue(Queue, {Index, Left}, Deadline) ->
         settle_ready(Queue, Leader, {Index, min(?STEP, Left)}) + settle_dead_letters(Queue, Leader, Index) of
         false -> ok;
         0 ->
-            %% The rest may be delayed, or waiting for a retry.
-            _ = is_closed() andalso has_only_restored_delays(Leader, Index)
-                andalso send_command(Leader, warren_replication_commands:make_retry()),
-            ok;
+            %% The rest may be delayed, or waiting for a retry. They are settled at once, a step at a time.
+            case is_closed() andalso warren_replication_queues:is_current(Queue)
+                andalso has_only_restored_delays(Leader, Index)
+                andalso send_command(Leader, warren_replication_commands:make_retry(?STEP)) of
+                {ok, Ready} when Ready > 0 ->
+                    Gone = settle_ready(Queue, Leader, {Index, Ready}),
+                    release_queue(Queue, {Index, Left - Gone}, Deadline);
+                _ -> ok
+            end;
         Settled -> release_queue(Queue, {Index, Left - Settled}, Deadline)
     end.
 
-%% A queue can only end all its delays at once. A message that no other region has restored would then be
-%% early, if this region opens again.
+%% A queue ends its delays by their time, and not by index. A message that no other region has restored would
+%% then be early, if this region opens again.
 -spec has_only_restored_delays({atom(), node()}, index()) -> boolean().
 has_only_restored_delays(Leader, Index) ->
     Question = #{listed => Index, limit => 0, edges => #{}},

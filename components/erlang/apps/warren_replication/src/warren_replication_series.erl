@@ -3,21 +3,30 @@
 -module(warren_replication_series).
 
 -export([read_global/1, has_new_flag/0, name_written_parameter/1, is_known_queue_version/1,
-         list_annotations/0, list_hashes/0, list_stomp_calls/0, list_counted_protocols/1]).
+         list_annotations/0, list_hashes/0, list_stomp_calls/0, list_counted_protocols/1,
+         read_delivery_time/1]).
 
-%% Returns a global parameter's value. Its key is an atom until the feature flag of 4.4 is on, and a binary
-%% from its next write on. The atom is read first, since it goes last (warren_replication_rekeying).
+-define(FLAG, 'rabbitmq_4.4.0').
+
+%% Returns a global parameter's value. Its key is an atom until the feature flag of 4.4 is on, and then a
+%% binary (warren_replication_rekeying). It stays one if enabling the flag fails at its very end.
 -spec read_global(atom()) -> not_found | term().
 read_global(Name) ->
     maybe
         not_found ?= rabbit_runtime_parameters:value_global(Name),
-        true ?= has_new_flag() orelse not_found,
+        %% 4.3 knows neither the flag nor such a key.
+        true ?= rabbit_feature_flags:get_stability(?FLAG) =/= undefined orelse not_found,
         rabbit_runtime_parameters:value_global(atom_to_binary(Name))
     end.
 
-%% Says whether the feature flag of 4.4 is on. While it is being enabled, another broker may have it already.
+%% Says whether the feature flag of 4.4 is on.
 -spec has_new_flag() -> boolean().
-has_new_flag() -> rabbit_feature_flags:is_enabled('rabbitmq_4.4.0', non_blocking) =/= false.
+has_new_flag() -> rabbit_feature_flags:is_enabled(?FLAG, non_blocking) =:= true.
+
+%% Returns when a message that is delayed in a queue of 4.4 is due, in milliseconds since 1970; else 0.
+-spec read_delivery_time(Message :: tuple()) -> integer().
+read_delivery_time(Message) ->
+    case mc:get_annotation(dt, Message) of undefined -> 0; Time -> Time end.
 
 %% Returns the name of the global parameter that a command in Khepri's log writes. Pure.
 -spec name_written_parameter(Command :: term()) -> none | binary().

@@ -14,3 +14,6 @@ without_consumers_the_oldest_are_dropped_test() ->
 
 with_consumers_none_is_dropped_test() ->
     ?assertEqual([{deliver, 0}, {deliver, 2}], [choose(9, {2, 99}, Consumers) || Consumers <- [busy, idle]]).
+
+delayed_messages_hold_up_no_restore_while_there_is_room_test() ->
+    ?assertEqual([{deliver, 2}, {deliver, 0}], [choose(9, {Room, 99}, waiting) || Room <- [2, 0]]).
