@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, ClassVar, Unpack
 
@@ -20,6 +20,7 @@ from warren.components.guards.unsafe import refuse_unsafe_stack
 from warren.components.hold.outputs import hold_output
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.deployed_series import read_deployed_series
 from warren.components.regions.document_size import refuse_large
 from warren.components.regions.estate_settings import (
     EstateArgs,
@@ -32,6 +33,7 @@ from warren.components.settings.keywords.providers import find_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.models.arguments import EstateArguments
 from warren.components.settings.rules.primary_links import can_follow_primary
+from warren.components.settings.series import names_series
 from warren.components.settings.validation.model import Model
 from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.internals import HasInternals, get_internals
@@ -140,6 +142,7 @@ class Estate(pulumi.ComponentResource, HasInternals[EstateResources]):
             text = "has no effect beside EstateArgs; pass all settings as keyword arguments"
             refuse_arguments("Estate", name, ((key, text) for key in given))
             args = _complete_args(args, identity, opts)
+            refuse_arguments("Estate", name, _find_unasked_upgrades(args))
         args = _check_passwords(name, args, passwords or args.passwords)
         taken = claim_estate_namespaces(name, args.settings, args.providers)
         refuse_arguments("Estate", name, taken)
@@ -218,6 +221,19 @@ def _complete_args(
     if context.prefix == f"{identity.given_name}-":
         context = replace(context, prefix=f"{identity.name}-")
     return replace(args, context=context)
+
+
+def _find_unasked_upgrades(args: EstateArgs) -> Iterator[tuple[str, str]]:
+    """Settings that a program has parsed by itself know of no deployed series."""
+    for name, region in args.settings.regions.items():
+        broker = region.broker
+        if not names_series({key: getattr(broker, key) for key in broker.model_fields_set}):
+            deployed = read_deployed_series(f"{args.context.prefix}{name}")
+            if deployed not in (None, broker.version):
+                yield (
+                    f"regions.{name}.broker.version",
+                    f'missing, so the brokers would leave RabbitMQ {deployed}; write "{deployed}" to keep it',
+                )
 
 
 def _check_passwords(name: str, args: EstateArgs, passwords: Secrets) -> EstateArgs:

@@ -18,7 +18,7 @@ import pika
 
 from tests.brokers.image import build_command, compile_application, compile_plugin, unpack_image
 from tests.brokers.waiting import SECONDS, wait_until
-from warren.lab.images import DEBIAN_SERIES, DEFAULT_RABBITMQ
+from warren.lab.images import DEFAULT_RABBITMQ
 
 RELEASE = os.environ.get("WARREN_PLUGIN_OF")
 """A commit whose plugin the brokers run, to see that a test finds a fault that it had."""
@@ -110,9 +110,7 @@ class Broker:
         return pika.ConnectionParameters(HOST, self.ports["amqp"], vhost, heartbeat=0, **patience)
 
     def start(self) -> None:
-        # An earlier release's plugin knows no later series.
-        is_earlier = self.release not in (None, RELEASE)
-        self.series = self.series or (DEBIAN_SERIES if is_earlier else DEFAULT_RABBITMQ)
+        self.series = self.series or DEFAULT_RABBITMQ
         shutil.rmtree(self.directory / "plugins", ignore_errors=True)
         plugin = compile_plugin(self.release, watchdog=self.has_watchdog)
         for modules in (plugin, compile_application("warren_agent")):

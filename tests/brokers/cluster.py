@@ -16,9 +16,10 @@ from urllib.parse import quote
 
 import pika
 
-from tests.brokers.broker import HOST, Broker, find_free_port
+from tests.brokers.broker import HOST, RELEASE, Broker, find_free_port
 from tests.brokers.image import build_command
 from tests.brokers.waiting import SECONDS, wait_until
+from warren.lab.images import DEBIAN_SERIES, DEFAULT_RABBITMQ
 
 _COUNT = """
 case rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)) of
@@ -66,7 +67,10 @@ class Cluster:
         return max(self.brokers, key=lambda broker: broker.is_running)
 
     def start(self) -> None:
+        # The plugin of an earlier release knows no later series.
+        is_earlier = any(broker.release not in (None, RELEASE) for broker in self.brokers)
         for broker in self.brokers:
+            broker.series = broker.series or (DEBIAN_SERIES if is_earlier else DEFAULT_RABBITMQ)
             if not broker.is_running:
                 broker.start()
 

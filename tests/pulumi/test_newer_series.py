@@ -12,6 +12,7 @@ from tests.pulumi.ledger import publish_all_along
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import OwnStack, consume, open_channel
 from tests.pulumi.readme_stack import DEPLOY, FAIL_OVER
+from tests.pulumi.second_year import name_series
 from tests.support.pages import read_blocks
 from tests.support.series import needs_newer_series
 from warren.lab.images import DEBIAN_SERIES, DEFAULT_RABBITMQ
@@ -55,7 +56,8 @@ def count_orders(site, region):
 def test_delayed_messages_come_neither_early_nor_never_after_a_failover(start_site):  # noqa: F811
     lab, site = start_site(*REGIONS)
     stack = OwnStack(site, "shop", has_stack=False)
-    write_program(stack, east={"replicas": 3}, west={"replicas": 3})
+    three = {"replicas": 3, "placement": {"host": "preferred"}}
+    write_program(stack, east=three, west=three)
     run_commands(stack, DEPLOY)
     users, delays = stack.read_outputs()["credentials"], range(0, 150, 5)
     stack.await_healthy()
@@ -81,7 +83,7 @@ def test_delayed_messages_come_neither_early_nor_never_after_a_failover(start_si
 
 def test_updates_from_the_older_series_lose_no_message_role_or_record(start_site):  # noqa: F811
     lab, site = start_site(*REGIONS, images=[DEBIAN_SERIES])
-    old, new = ({"image": f"lab.local/rabbitmq:{one}"} for one in (DEBIAN_SERIES, DEFAULT_RABBITMQ))
+    old, new = name_series(DEBIAN_SERIES), name_series(DEFAULT_RABBITMQ)
     stack = OwnStack(site, "shop", has_stack=False)
 
     def update_roles(primary, standby, epoch, lost=()):

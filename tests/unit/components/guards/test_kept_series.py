@@ -71,6 +71,27 @@ def test_a_stateful_set_that_has_left_the_state_comes_back_with_its_series():
     assert read_release(update.run(EAST)) == OLD
 
 
+def test_settings_that_a_program_has_parsed_itself_do_not_move_the_series():
+    def write_estate(**broker):
+        values = {
+            "domain": "mq.example.com",
+            "regions": {"east": {"cloud": "existing", "context": "east"}},
+            "broker": {"service": {"allowed_sources": ["203.0.113.0/24"]}, **broker},
+            "dr": {"primary": "east"},
+        }
+        return f"""
+from warren.components.estate import EstateArgs, build_context
+from warren.components.settings import parse
+settings = parse({values!r})
+mq.Estate("estate", EstateArgs(build_context(settings), settings))
+"""
+
+    before = write_estate(image="rabbitmq:4.3-management")
+    with pytest.raises(ArgumentError, match=r'broker\.version: missing, .* write "4\.3"'):
+        deploy(before, write_estate())
+    assert read_release(deploy(before, write_estate(version="4.3"))) == OLD
+
+
 def test_a_new_standby_gets_the_series_of_its_primary():
     assert read_release(deploy(write_cluster(EARLIER_DEFAULT), STANDBY), "west") == OLD
 
