@@ -370,7 +370,8 @@ def test_3000_declared_queues_fail_over_with_their_messages(tmp_path):
         east, west = regions.all
         for region in regions.all:
             load_job(region)
-            apply_stack(region, queues={name: {"type": "quorum"} for name in names})
+            queues = {name: {"type": "quorum"} for name in names}
+            apply_stack(region, queues=queues, limits={"max_queues": 6000})
         with east.channel() as channel:
             channel.confirm_delivery()
             for name in names:
