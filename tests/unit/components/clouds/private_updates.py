@@ -26,6 +26,8 @@ def write_program(form, cloud, roles, *, is_internal, annotations=None):
     hosts = {name: advertise(cloud, name) if is_internal else None for name in NETWORKS}
     if form == "stack file":
         stack = describe_stack(cloud, roles, service=service) | {"naming": zone}
+        # `parse` knows of no deployed series, and earlier releases deploy this one.
+        stack["broker"]["version"] = "4.3"
         for name, spec in stack["regions"].items():
             spec["advertise"] = hosts[name]
         return f"""
