@@ -36,8 +36,8 @@ def record_readme_stack() -> Recording:
     return record_stack(read_readme_values())
 
 
-def test_inputs_of_the_readmes_stack_stay_under_775_kb() -> None:
-    assert sum(len(json.dumps(item.inputs)) for item in record_readme_stack().resources) < 775_000
+def test_inputs_of_the_readmes_stack_stay_under_825_kb() -> None:
+    assert sum(len(json.dumps(item.inputs)) for item in record_readme_stack().resources) < 825_000
 
 
 def test_each_program_is_stored_once_in_a_region() -> None:

@@ -23,6 +23,11 @@
 
 -define(STAGES, [routes, rings, diversions, upstreams, upstream_sets, links, admissions, limits]).
 
+%% The most queues and bindings of one request. A broker creates some tens of quorum queues a second, and a
+%% request that is given up after 30 s goes on there, beside its repetition.
+-define(QUEUES, 200).
+-define(BINDINGS, 1000).
+
 -define(PERMISSIONS, "/api/warren/permissions").
 
 %% Keys of policies that count only when a queue is created.
@@ -113,10 +118,24 @@ read_priority(_) -> 0.
 
 %% Each upstream set restarts all links, which have to come up in between. A ring shares out keys by the
 %% order of its bindings, and RabbitMQ imports those of one document in any order.
--spec split_stage(stage(), [Object]) -> [[Object]].
+-spec split_stage(stage(), [{stage(), binary(), object()}]) -> [[{stage(), binary(), object()}]].
 split_stage(_, []) -> [];
 split_stage(Stage, Objects) when Stage =:= upstream_sets; Stage =:= rings -> [[One] || One <- Objects];
+split_stage(routes, Objects) ->
+    {Queues, Others} = lists:partition(fun({_, Section, _}) -> Section =:= <<"queues">> end, Objects),
+    {Bindings, First} = lists:partition(fun({_, Section, _}) -> Section =:= <<"bindings">> end, Others),
+    case length(Queues) > ?QUEUES orelse length(Bindings) > ?BINDINGS of
+        true -> lists:flatmap(fun({Size, Some}) -> split_list(Size, Some) end,
+                              [{length(First), First}, {?QUEUES, Queues}, {?BINDINGS, Bindings}]);
+        false -> [Objects]
+    end;
 split_stage(_, Objects) -> [Objects].
+
+-spec split_list(non_neg_integer(), [Object]) -> [[Object]].
+split_list(_, []) -> [];
+split_list(Size, Objects) ->
+    {Part, Rest} = lists:split(min(Size, length(Objects)), Objects),
+    [Part | split_list(Size, Rest)].
 
 %% Clients: the users that publish or consume. The job itself needs the administrator's permissions.
 -spec choose_stage(binary(), object(), #{binary() => true}, queues()) -> stage().

@@ -64,3 +64,13 @@ a_template_goes_before_its_copy_is_declared_test() ->
     ok = warren_topology_fake_broker:run(Broker, #{parameters => [parameter(shovel)]}),
     ?assertMatch([{delete, [_, <<"warren-primary-shovel">> | _], _}, {post, [<<"definitions">>], _} | _],
                  warren_topology_fake_broker:changes(Broker)).
+
+many_queues_come_in_several_requests_after_their_policy_and_before_their_bindings_test() ->
+    Names = [list_to_atom("q" ++ integer_to_list(Number)) || Number <- lists:seq(1, 450)],
+    Document = #{policies => [policy(limiting, '^q', 0, #{'max-length' => 1})],
+                 queues => [queue(Name) || Name <- Names],
+                 bindings => [binding(x, q1, a), binding(x, q2, b)]},
+    ?assertEqual([#{<<"policies">> => 1}, #{<<"queues">> => 200}, #{<<"queues">> => 200},
+                  #{<<"queues">> => 50}, #{<<"bindings">> => 2}],
+                 [#{Section => length(Objects) || Section := Objects <- Stage}
+                  || Stage <- warren_topology_import:split_into_stages(json(Document), #{})]).
