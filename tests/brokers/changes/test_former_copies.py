@@ -62,11 +62,10 @@ def count_messages(broker):
 
 
 def read_limits(broker):
-    definitions = (
-        broker.get("queues", "shop", name)["effective_policy_definition"]
-        for name in (STREAM, BEHIND)
-    )
-    keys = {key for definition in definitions for key in definition}
+    queues = [broker.get("queues", "shop", name) for name in (STREAM, BEHIND)]
+    if not all("effective_policy_definition" in queue for queue in queues):
+        return None  # The statistics of a new queue come later.
+    keys = {key for queue in queues for key in queue["effective_policy_definition"]}
     retention = broker.evaluate(_READ_RETENTION, Name=STREAM)
     return sorted(keys & {"max-age", "max-length-bytes", "message-ttl"}), sorted(retention)
 

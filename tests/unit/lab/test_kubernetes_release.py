@@ -5,6 +5,7 @@ import pytest
 from warren.lab import kubernetes_release
 from warren.lab.api import Lab
 from warren.lab.errors import LabError
+from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.region import LabRegion
 from warren.lab.state import LabState, save_state
 
@@ -13,7 +14,9 @@ from warren.lab.state import LabState, save_state
 def lab(tmp_path):
     """A lab with a region whose etcd has data of an unknown series."""
     lab = Lab(tmp_path)
-    save_state(tmp_path, LabState(lab.identity, "10.200.0.0/24", ["east"], versions=["4.3"]))
+    save_state(
+        tmp_path, LabState(lab.identity, "10.200.0.0/24", ["east"], versions=[DEFAULT_RABBITMQ])
+    )
     lab.kubeconfig.touch()
     (lab.region("east").paths.disk / "etcd" / "member").mkdir(parents=True)
     return lab

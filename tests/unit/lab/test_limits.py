@@ -11,6 +11,7 @@ from warren.lab import cgroups, image_store, leftovers, network, parts, prerequi
 from warren.lab.api import Lab
 from warren.lab.configuration import RegionPaths
 from warren.lab.errors import LabError
+from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.region import LabRegion
 from warren.lab.state import LabState, save_state
 
@@ -154,7 +155,7 @@ def test_lab_without_a_cpu_limit_adopts_no_process(machine: Machine) -> None:
 
 
 def test_cpu_limit_can_be_changed_and_removed_while_regions_run(machine, monkeypatch):
-    machine.state(regions=["east", "west"], cpus=0.8, versions=["4.3"])
+    machine.state(regions=["east", "west"], cpus=0.8, versions=[DEFAULT_RABBITMQ])
     machine.lab.kubeconfig.touch()
     monkeypatch.setattr(LabRegion, "is_healthy", lambda _region: True)
     assert not machine.lab.up(["east", "west"])

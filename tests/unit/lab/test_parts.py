@@ -9,7 +9,7 @@ import pytest
 
 from warren.lab import parts, tmpfs
 from warren.lab.errors import LabError
-from warren.lab.images import DEFAULT_RABBITMQ
+from warren.lab.images import DEBIAN_SERIES
 from warren.lab.monitoring import HOOK, MONITORING, PACKAGES
 from warren.lab.parts import GIBIBYTE, go_gc_environment
 
@@ -65,8 +65,9 @@ def test_image_key_changes_with_the_recipe(tmp_path, monkeypatch):
 
     monkeypatch.setattr(parts, "build_cached", part)
     monkeypatch.setattr(parts, "image_key", lambda *_: "by-the-recipe")
-    parts.build_parts(print, [DEFAULT_RABBITMQ, MONITORING], tmp_path)
-    assert {f"rabbitmq-{DEFAULT_RABBITMQ}-by-the-recipe", "monitoring-by-the-recipe"} <= {*asked}
+    monkeypatch.setattr(parts, "ARCHIVE", None)
+    parts.build_parts(print, [DEBIAN_SERIES, MONITORING], tmp_path)
+    assert {f"rabbitmq-{DEBIAN_SERIES}-by-the-recipe", "monitoring-by-the-recipe"} <= {*asked}
     monkeypatch.undo()
     changed = tmp_path / "images.py"
     changed.write_text("another")
