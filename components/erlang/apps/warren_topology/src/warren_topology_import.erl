@@ -121,20 +121,27 @@ read_priority(_) -> 0.
 -spec split_stage(stage(), [{stage(), binary(), object()}]) -> [[{stage(), binary(), object()}]].
 split_stage(_, []) -> [];
 split_stage(Stage, Objects) when Stage =:= upstream_sets; Stage =:= rings -> [[One] || One <- Objects];
+%% An exchange without bindings confirms a message and drops it, while a missing one refuses it. RabbitMQ
+%% creates a request's exchanges before its queues, which take seconds, so exchanges come with the bindings.
 split_stage(routes, Objects) ->
-    {Queues, Others} = lists:partition(fun({_, Section, _}) -> Section =:= <<"queues">> end, Objects),
-    {Bindings, First} = lists:partition(fun({_, Section, _}) -> Section =:= <<"bindings">> end, Others),
-    case length(Queues) > ?QUEUES orelse length(Bindings) > ?BINDINGS of
-        true -> lists:flatmap(fun({Size, Some}) -> split_list(Size, Some) end,
-                              [{length(First), First}, {?QUEUES, Queues}, {?BINDINGS, Bindings}]);
-        false -> [Objects]
+    Split = fun(Names, Some) -> lists:partition(fun({_, Of, _}) -> lists:member(Of, Names) end, Some) end,
+    {Queues, Rest} = Split([<<"queues">>], Objects),
+    {Bindings, Unbound} = Split([<<"bindings">>], Rest),
+    %% Khepri stores a topic permission below its exchange.
+    {Exchanges, Others} = Split([<<"exchanges">>, <<"topic_permissions">>], Unbound),
+    [FirstQueues | MoreQueues] = split_list(?QUEUES, Queues),
+    [FirstBindings | MoreBindings] = split_list(?BINDINGS, Bindings),
+    case MoreQueues =:= [] andalso (Queues =:= [] orelse Exchanges =:= []) of
+        true -> [Others ++ Queues ++ Exchanges ++ FirstBindings | MoreBindings];
+        false -> [Others ++ FirstQueues | MoreQueues]
+                     ++ [Part || Part <- [Exchanges ++ FirstBindings | MoreBindings], Part =/= []]
     end;
 split_stage(_, Objects) -> [Objects].
 
--spec split_list(non_neg_integer(), [Object]) -> [[Object]].
-split_list(_, []) -> [];
+-spec split_list(pos_integer(), [Object]) -> [[Object], ...].
+split_list(Size, Objects) when length(Objects) =< Size -> [Objects];
 split_list(Size, Objects) ->
-    {Part, Rest} = lists:split(min(Size, length(Objects)), Objects),
+    {Part, Rest} = lists:split(Size, Objects),
     [Part | split_list(Size, Rest)].
 
 %% Clients: the users that publish or consume. The job itself needs the administrator's permissions.
