@@ -175,3 +175,11 @@ def test_a_policy_with_a_key_of_streams_limits_a_quorum_queue_too(broker):
     confirmed = publish(broker, 100, "own")
     assert confirmed < 100
     wait_for_value(lambda: count_ready(broker, "own"), confirmed)
+
+
+def test_one_update_raises_the_limit_of_queues_and_adds_queues_beyond_the_old_limit(broker):
+    for count in (2, 4):
+        queues = {f"work.{number}": {"type": "quorum"} for number in range(count)}
+        vhost = {"queues": queues, "limits": {"max_queues": count + 1}}
+        apply_document(broker, render_document("components", vhost))
+    assert [count_ready(broker, name) for name in queues] == [0] * 4

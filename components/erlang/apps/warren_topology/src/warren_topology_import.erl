@@ -23,10 +23,9 @@
 
 -define(STAGES, [routes, rings, diversions, upstreams, upstream_sets, links, admissions, limits]).
 
-%% The most queues and bindings of one request. A broker creates some tens of quorum queues a second, and a
+%% The most queues of one request. A broker creates some tens of quorum queues a second, and a
 %% request that is given up after 30 s goes on there, beside its repetition.
 -define(QUEUES, 200).
--define(BINDINGS, 1000).
 
 -define(PERMISSIONS, "/api/warren/permissions").
 
@@ -121,24 +120,22 @@ read_priority(_) -> 0.
 -spec split_stage(stage(), [{stage(), binary(), object()}]) -> [[{stage(), binary(), object()}]].
 split_stage(_, []) -> [];
 split_stage(Stage, Objects) when Stage =:= upstream_sets; Stage =:= rings -> [[One] || One <- Objects];
-%% An exchange without bindings confirms a message and drops it, while a missing one refuses it. RabbitMQ
-%% creates a request's exchanges before its queues, which take seconds, so exchanges come with the bindings.
+%% Queues come after the rest, since RabbitMQ refuses a request's queues by the vhost's earlier limit. They come
+%% before the exchanges, since they take seconds: an exchange without bindings confirms a message and drops it,
+%% while a missing one refuses it. Khepri stores a topic permission below its exchange.
 split_stage(routes, Objects) ->
     Split = fun(Names, Some) -> lists:partition(fun({_, Of, _}) -> lists:member(Of, Names) end, Some) end,
     {Queues, Rest} = Split([<<"queues">>], Objects),
     {Bindings, Unbound} = Split([<<"bindings">>], Rest),
-    %% Khepri stores a topic permission below its exchange.
     {Exchanges, Others} = Split([<<"exchanges">>, <<"topic_permissions">>], Unbound),
-    [FirstQueues | MoreQueues] = split_list(?QUEUES, Queues),
-    [FirstBindings | MoreBindings] = split_list(?BINDINGS, Bindings),
-    case MoreQueues =:= [] andalso (Queues =:= [] orelse Exchanges =:= []) of
-        true -> [Others ++ Queues ++ Exchanges ++ FirstBindings | MoreBindings];
-        false -> [Others ++ FirstQueues | MoreQueues]
-                     ++ [Part || Part <- [Exchanges ++ FirstBindings | MoreBindings], Part =/= []]
+    Parts = [Part || Part <- [Others | split_list(?QUEUES, Queues)], Part =/= []],
+    if Queues =:= [] -> [Objects];
+       Exchanges =:= [] -> lists:droplast(Parts) ++ [lists:last(Parts) ++ Bindings];
+       true -> Parts ++ [Exchanges ++ Bindings]
     end;
 split_stage(_, Objects) -> [Objects].
 
--spec split_list(pos_integer(), [Object]) -> [[Object], ...].
+-spec split_list(pos_integer(), [Object]) -> [[Object]].
 split_list(Size, Objects) when length(Objects) =< Size -> [Objects];
 split_list(Size, Objects) ->
     {Part, Rest} = lists:split(Size, Objects),

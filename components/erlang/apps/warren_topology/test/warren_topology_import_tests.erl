@@ -26,7 +26,7 @@ links_and_clients_come_after_queues_and_bindings_test() ->
                          | lists:map(fun parameter/1, [shovel, 'federation-upstream-set', 'vhost-limits',
                                                        'warren-primary-federation-upstream'])],
           global_parameters => [#{name => warren_fence}, #{name => warren_replication}]},
-    ?assertEqual([[admin, limiting, 'of admin', q, shop, 'vhost-limits'], ['from x', x],
+    ?assertEqual([[admin, limiting, 'of admin', shop, 'vhost-limits'], [q], ['from x', x],
                   [operators, warren_replication], ['warren-primary-federation-upstream'],
                   ['federation-upstream-set'], [federating, shovel],
                   ['of of_another_owner', 'of shop', warren_fence]],
@@ -70,9 +70,9 @@ many_queues_come_in_several_requests_after_their_policy_and_before_their_exchang
     Document = #{policies => [policy(limiting, '^q', 0, #{'max-length' => 1})],
                  queues => [queue(Name) || Name <- Names], exchanges => [exchange(x, topic)],
                  topic_permissions => [#{vhost => v, user => shop, exchange => x}],
-                 bindings => [binding(x, q1, a), binding(x, q2, b)]},
-    ?assertEqual([#{<<"policies">> => 1, <<"queues">> => 200}, #{<<"queues">> => 200},
+                 bindings => [binding(x, Name, Key) || Name <- Names, Key <- [a, b, c]]},
+    ?assertEqual([#{<<"policies">> => 1}, #{<<"queues">> => 200}, #{<<"queues">> => 200},
                   #{<<"queues">> => 50},
-                  #{<<"exchanges">> => 1, <<"topic_permissions">> => 1, <<"bindings">> => 2}],
+                  #{<<"exchanges">> => 1, <<"topic_permissions">> => 1, <<"bindings">> => 1350}],
                  [#{Section => length(Objects) || Section := Objects <- Stage}
                   || Stage <- warren_topology_import:split_into_stages(json(Document), #{})]).
