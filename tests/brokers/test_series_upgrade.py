@@ -18,6 +18,13 @@ maps:from_list([{Name, iolist_to_binary(io_lib:format("~p", [Value]))}
 _LIST_OLD_KEYS = """
 [Name || Name <- warren_replication_metadata:list_global_atoms(), lists:prefix("warren_", atom_to_list(Name))]
 """
+# What RabbitMQ leaves if it turns the flag off again after the keys have moved.
+_WRITE_BESIDE_MOVED_KEY = """
+rabbit_db_rtparams:set(<<"warren_example">>, <<"old">>),
+ok = rabbit_runtime_parameters:set_global(<<"warren_example">>, <<"new">>, <<"test">>),
+{ok, Value} = warren_agent_parameter:read_latest(node(), warren_example),
+Value
+"""
 _VOTE = """
 {ok, Old} = warren_agent_parameter:read_latest(node(), warren_ballot),
 ok = warren_agent_parameter:swap(node(), warren_ballot, Old, Ballot),
@@ -72,6 +79,10 @@ def test_no_message_role_or_record_is_lost_on_the_way_to_the_next_series(tmp_pat
         regions.wait_until_handed_over(west)
         run_traffic()
         upgrade_brokers(regions, east, run_traffic)
+
+        assert west.evaluate(_WRITE_BESIDE_MOVED_KEY) == "new"
+        wait_until(lambda: "warren_example" not in west.evaluate(_LIST_OLD_KEYS))
+        assert west.get("global-parameters", "warren_example")["value"] == "new"
 
         for region in (west, east):
             before = region.evaluate(_READ_PARAMETERS)

@@ -35,10 +35,10 @@ read_latest(Broker, Name) ->
         {ok, Pattern} ?= find_path(Broker, {if_any, [Name, atom_to_binary(Name)]}),
         {ok, {ok, Found}} ?=
             warren_agent_broker:call(Broker, rabbit_khepri, get_many, [Pattern, #{favor => consistency}]),
-        %% While a parameter has both keys, the binary is the newer one, and sorts last.
+        %% While a parameter has both keys, the atom is the newer one, and sorts first.
         case lists:sort(maps:values(Found)) of
             [] -> {ok, not_found};
-            Records -> {ok, element(3, lists:last(Records))}
+            [{_, _, Value} | _] -> {ok, Value}
         end
     else
         {ok, Other} -> {error, Other};

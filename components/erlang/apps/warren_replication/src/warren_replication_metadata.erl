@@ -5,7 +5,7 @@
 -module(warren_replication_metadata).
 
 -export([new/0, detect_change/1, catch_up/1, list_queues/0, list_queues/1, delete_parameter/3,
-         list_global_atoms/0, rekey_global/1, find_leader_node/0,
+         list_global_atoms/0, has_global_binary/1, rekey_global/1, find_leader_node/0,
          read_own/1, list_own/1, write_own/2, delete_own/1]).
 
 -export_type([position/0]).
@@ -82,15 +82,18 @@ delete_parameter(Vhost, Component, Name) -> rabbit_db_rtparams:delete(Vhost, Com
 list_global_atoms() ->
     ets:select(rabbit_khepri_global_rtparam, [{{runtime_parameters, '$1', '_'}, [{is_atom, '$1'}], ['$1']}]).
 
-%% Moves a global parameter from its atom to its binary, in one step. A value under the binary is newer.
+-spec has_global_binary(atom()) -> boolean().
+has_global_binary(Name) -> ets:member(rabbit_khepri_global_rtparam, atom_to_binary(Name)).
+
+%% Moves a global parameter from its atom to its binary, in one step. A value under the binary is older.
 -spec rekey_global(atom()) -> ok.
 rekey_global(Name) ->
     Key = atom_to_binary(Name),
     [Old, New] = [rabbit_db_rtparams:khepri_global_rp_path(One) || One <- [Name, Key]],
     rabbit_khepri:transaction(
       fun() ->
-              case {khepri_tx:get(Old), khepri_tx:exists(New)} of
-                  {{ok, {_, _, Value}}, false} -> ok = khepri_tx:put(New, {runtime_parameters, Key, Value});
+              case khepri_tx:get(Old) of
+                  {ok, {_, _, Value}} -> ok = khepri_tx:put(New, {runtime_parameters, Key, Value});
                   _ -> ok
               end,
               ok = khepri_tx:delete(Old)
