@@ -102,16 +102,24 @@ release_queue(Queue, {Index, Left}, Deadline) ->
         settle_ready(Queue, Leader, {Index, min(?STEP, Left)}) + settle_dead_letters(Queue, Leader, Index) of
         false -> ok;
         0 ->
-            %% The rest may be delayed, or waiting for a retry. They are settled at once, a step at a time.
-            case is_closed() andalso warren_replication_queues:is_current(Queue)
-                andalso has_only_restored_delays(Leader, Index)
-                andalso send_command(Leader, warren_replication_commands:make_retry(?STEP)) of
-                {ok, Ready} when Ready > 0 ->
-                    Gone = settle_ready(Queue, Leader, {Index, Ready}),
-                    release_queue(Queue, {Index, Left - Gone}, Deadline);
-                _ -> ok
+            %% The rest may be delayed, or waiting for a retry. The check lists all of them, so once a turn.
+            case is_closed() andalso has_only_restored_delays(Leader, Index) of
+                true -> release_delayed(Queue, Leader, Index, erlang:monotonic_time(millisecond) + ?TURN);
+                false -> ok
             end;
         Settled -> release_queue(Queue, {Index, Left - Settled}, Deadline)
+    end.
+
+%% Ends the delays a step at a time, and settles each step at once.
+-spec release_delayed(queue(), {atom(), node()}, index(), Deadline :: integer()) -> ok.
+release_delayed(Queue, Leader, Index, Deadline) ->
+    case erlang:monotonic_time(millisecond) < Deadline andalso is_closed()
+        andalso warren_replication_queues:is_current(Queue)
+        andalso send_command(Leader, warren_replication_commands:make_retry(?STEP)) of
+        {ok, Ready} when Ready > 0 ->
+            _ = settle_ready(Queue, Leader, {Index, Ready}),
+            release_delayed(Queue, Leader, Index, Deadline);
+        _ -> ok
     end.
 
 %% A queue ends its delays by their time, and not by index. A message that no other region has restored would
