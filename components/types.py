@@ -2031,15 +2031,17 @@ class SynchronousArgs(TypedDict, total=False):
 class UserArgs(TypedDict, total=False):
     """A RabbitMQ user of an application, or of an operator."""
 
-    role: Required[Literal["producer", "consumer", "application", "monitoring", "administrator"]]
+    role: Required[Literal["producer", "consumer", "service", "framework", "application", "monitoring", "administrator"]]
     """producer: publishes to the declared exchanges, and to those of RabbitMQ's own that are the source of
-    a declared binding. consumer: reads the declared queues. application: has the given `permissions`.
-    monitoring: reads metrics and the management API. administrator: may do everything. The last two use
-    the management API only, not AMQPS, and have a different password in each region."""
+    a declared binding. consumer: reads the declared queues. service: does both. framework: declares,
+    deletes and uses any queue and exchange but those of links, as Celery does. application: has the
+    given `permissions`. monitoring: reads metrics and the management API. administrator: may do
+    everything. The last two use the management API only, not AMQPS, and have a different password in
+    each region."""
 
     vhosts: Sequence[str] | None
-    """Vhosts of a producer or consumer; required if the stack has several. A monitoring user has all by
-    default. Default: `None`."""
+    """Vhosts of a producer, consumer, service or framework; required if the stack has several. A
+    monitoring user has all by default. Default: `None`."""
 
     permissions: Mapping[str, PermissionArgs]
     """Permissions of a user with role application, by vhost. Default: empty."""
@@ -3015,7 +3017,7 @@ class VirtualHostKeywords(TypedDict, total=False):
     """Name in RabbitMQ; the component's by default. Default: `None`."""
 
     users: Mapping[str, UserArgs]
-    """Users with the role producer, consumer or application, by name. Default: `{}`."""
+    """Users with the role producer, consumer, service, framework or application, by name. Default: `{}`."""
 
     force_destroy: bool
     """Whether deleting the component also deletes queues with messages. It has to be deployed before the

@@ -150,7 +150,7 @@ def build_definitions(
                 {
                     "name": name,
                     **_password_fields(name, passwords, hashes or {}),
-                    "tags": list(dict.fromkeys([*_TAGS[user.role], *user.tags])),
+                    "tags": _list_tags(user),
                     "limits": _user_limits(user, topology),
                 }
                 for name, user in roles.items()
@@ -223,13 +223,9 @@ def _define_fence_parameter(
     return {"name": FENCE_PARAMETER, "value": {**fence.describe_roles(), "users": limits}}
 
 
-_TAGS: dict[str, list[str]] = {
-    "administrator": ["administrator"],
-    "monitoring": ["monitoring"],
-    "producer": [],
-    "consumer": [],
-    "application": [],
-}
+def _list_tags(user: User) -> list[str]:
+    """An operator's role is named after its tag."""
+    return list(dict.fromkeys([user.role, *user.tags] if user.is_operator else user.tags))
 
 
 def _password_fields(

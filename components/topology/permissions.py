@@ -7,11 +7,12 @@ from typing import assert_never
 
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.name_selection import (
+    ROLE_RIGHTS,
     build_role_pattern,
     build_selection_pattern,
     list_role_names,
 )
-from warren.components.settings.models.topology.permissions import NOTHING
+from warren.components.settings.models.topology.permissions import FRAMEWORK_PERMISSION, NOTHING
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User
 from warren.components.settings.models.topology.vhost import Vhost
@@ -49,20 +50,21 @@ def define_permissions(
 def _define_role_rights(
     user: User, topology: Topology, vhost: str, brokers: Collection[Broker]
 ) -> Definition:
-    """Returns the least permissions for a user's role. Only administrators may declare objects, since the
-    stack file has the topology.
-    """
+    """Returns the least permissions for a user's role."""
     rights: Definition = dict.fromkeys(("configure", "write", "read"), NOTHING)
     match user.role:
         case "administrator":
             return dict.fromkeys(rights, ".*")
-        case "producer" | "consumer":
-            pattern = build_role_pattern(topology, vhost, user.role, brokers)
-            if len(pattern.encode()) > MAX_PATTERN_BYTES:
-                # Only a failover gets here: `find_overlong_roles` refuses every other update.
-                names = list_role_names(topology, vhost, user.role)
-                pattern = f"^({build_selection_pattern(names, [])})$"
-            return {**rights, "write" if user.role == "producer" else "read": pattern}
+        case "producer" | "consumer" | "service":
+            for right in ROLE_RIGHTS[user.role]:
+                rights[right] = build_role_pattern(topology, vhost, user.role, right, brokers)
+                if len(rights[right].encode()) > MAX_PATTERN_BYTES:
+                    # Only a failover gets here: `find_overlong_roles` refuses every other update.
+                    names = list_role_names(topology, vhost, right)
+                    rights[right] = f"^({build_selection_pattern(names, [])})$"
+            return rights
+        case "framework":
+            return FRAMEWORK_PERMISSION.model_dump()
         case "monitoring" | "application":
             return rights
         case _:

@@ -102,7 +102,7 @@ def validate_users(
             yield (
                 ("users", key, "role"),
                 (
-                    f"a user of role {user.role} is for the whole cluster; write producer, consumer or "
-                    "application, or use the cluster's own admin and monitoring"
+                    f"a user of role {user.role} is for the whole cluster; write another role, "
+                    "or use the cluster's own admin and monitoring"
                 ),
             )

@@ -288,7 +288,7 @@ class VhostDefinitions:
             elif user.is_operator:
                 yield (
                     ("users", name, "role"),
-                    "is for the whole cluster; write producer, consumer or application",
+                    "is for the whole cluster; write another role",
                 )
             elif (
                 user.model_fields_set - {"role", "vhosts", "permissions", "topics"}

@@ -138,7 +138,7 @@ VirtualHostArguments = create_model(
     users=_define_field(
         dict[ObjectName, User],
         {},
-        "Users with the role producer, consumer or application, by name.",
+        "Users with the role producer, consumer, service, framework or application, by name.",
     ),
     force_destroy=_define_field(
         bool,

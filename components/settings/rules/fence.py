@@ -27,7 +27,7 @@ def validate_fence(settings: Settings) -> Iterator[Finding]:
         broker, place = regions[name].broker, ("regions", name, "broker")
         yield from prefix_findings(place, _find_overridden_gates(broker))
     for name, user in users.items():
-        writes = user.role == "producer" or any(
+        writes = user.role in ("producer", "service", "framework") or any(
             permission.write != NOTHING for permission in user.permissions.values()
         )
         if writes and not user.fenced and not user.is_operator:

@@ -8,13 +8,16 @@ from collections.abc import Collection, Iterator, Sequence
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.stack import Settings
-from warren.components.settings.models.topology.name_selection import build_role_pattern
+from warren.components.settings.models.topology.name_selection import (
+    ROLE_RIGHTS,
+    build_role_pattern,
+)
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.settings.rabbitmq.names import MAX_PATTERN_BYTES
 from warren.components.settings.validation.model import Finding
 
-_RIGHTS = {"producer": ("write", "exchanges"), "consumer": ("read", "queues")}
-"""The permission of each role, and what it is for."""
+_OBJECTS = {"write": "exchanges", "read": "queues"}
+"""What each permission of a role is for."""
 
 
 def find_excess_rights(settings: Settings) -> Iterator[Finding]:
@@ -24,13 +27,13 @@ def find_excess_rights(settings: Settings) -> Iterator[Finding]:
 
 
 def find_unnamed_vhosts(topology: Topology) -> Iterator[Finding]:
-    """Reports producers and consumers that do not say which of several vhosts are theirs."""
+    """Reports the users with a role of fixed rights that do not say which of several vhosts are theirs."""
     if len(topology.vhosts) < 2:
         return
     line = f"vhosts: {json.dumps(list(topology.vhosts), ensure_ascii=False)}"
     remedy = "without the vhosts that it does not need"
     if "users" not in topology.model_fields_set:
-        users = ", ".join(f"{role}: {{role: {role}, {line}}}" for role in _RIGHTS)
+        users = ", ".join(f"{role}: {{role: {role}, {line}}}" for role in topology.users)
         yield (
             ("topology", "users"),
             "missing, so the default users would get every vhost, also each that is added later; "
@@ -38,7 +41,7 @@ def find_unnamed_vhosts(topology: Topology) -> Iterator[Finding]:
         )
         return
     for name, user in topology.users.items():
-        if user.role in _RIGHTS and user.vhosts is None:
+        if user.role in (*ROLE_RIGHTS, "framework") and user.vhosts is None:
             yield (
                 ("topology", "users", name, "vhosts"),
                 f"missing, so this {user.role} would get every vhost, also each that is added later; "
@@ -60,25 +63,27 @@ def find_restricted_administrators(topology: Topology) -> Iterator[Finding]:
 def find_overlong_roles(
     topology: Topology, regions: Collection[str], brokers: Collection[Broker]
 ) -> Iterator[Finding]:
-    """Reports producers and consumers whose permission has to list more names than RabbitMQ allows."""
+    """Reports the users with a role whose permission has to list more names than RabbitMQ allows."""
     parts = [topology_in_region(topology, region) for region in regions]
     overlong = {
-        (role, vhost)
-        for role in _RIGHTS.keys() & {user.role for user in topology.users.values()}
+        (role, vhost): right
+        for role in ROLE_RIGHTS.keys() & {user.role for user in topology.users.values()}
+        for right in ROLE_RIGHTS[role]
         for part in parts
         for vhost in topology.vhosts
-        if len(build_role_pattern(part, vhost, role, brokers).encode()) > MAX_PATTERN_BYTES
+        if len(build_role_pattern(part, vhost, role, right, brokers).encode()) > MAX_PATTERN_BYTES
     }
     for name, vhosts in topology.vhosts_by_application_user().items():
         role = topology.users[name].role
         for vhost in (vhost for vhost in vhosts if (role, vhost) in overlong):
-            right, objects = _RIGHTS[role]
+            objects = _OBJECTS[overlong[role, vhost]]
+            example = ", ".join(f"{right}: '^orders'" for right in ROLE_RIGHTS[role])
             yield (
                 ("topology", "users", name, "role"),
                 f"only a list tells the declared {objects} of vhost '{vhost}' from what other users may "
                 f"declare or use there, and it exceeds RabbitMQ's {MAX_PATTERN_BYTES} bytes; write role: "
                 f"application, with a pattern for its {objects}, such as permissions: "
-                f"{{{json.dumps(vhost, ensure_ascii=False)}: {{{right}: '^orders'}}}}",
+                f"{{{json.dumps(vhost, ensure_ascii=False)}: {{{example}}}}}",
             )
 
 

@@ -315,8 +315,8 @@ def list_queue_readers(topology: Topology, vhost: str, queue: str) -> list[str]:
     for name, user in topology.users.items():
         if user.vhosts is not None and vhost not in user.vhosts:
             continue
-        permission = user.permissions.get(vhost)
-        if user.role == "consumer" or (
+        permission = user.find_permission(vhost)
+        if user.role in ("consumer", "service") or (
             permission is not None and matches_pattern(permission.read, queue)
         ):
             user_names.append(name)

@@ -78,7 +78,7 @@ def list_warnings(settings: Settings) -> list[str]:
 
 
 def find_idle_producers(topology: Topology) -> Iterator[Finding]:
-    """Reports the producers whose vhosts have no exchange that they may publish to."""
+    """Reports the producers and services whose vhosts have no exchange that they may publish to."""
     if "users" not in topology.model_fields_set:  # nobody has asked for the default producer
         return
     writable = {
@@ -88,10 +88,10 @@ def find_idle_producers(topology: Topology) -> Iterator[Finding]:
     }
     for name, user in topology.users.items():
         own = topology.vhosts if user.vhosts is None else user.vhosts
-        if user.role == "producer" and writable.isdisjoint(own):
+        if user.role in ("producer", "service") and writable.isdisjoint(own):
             yield (
                 ("users", name),
-                "a producer may publish only to declared exchanges, and this one has none; declare an "
+                f"a {user.role} may publish only to declared exchanges, and this one has none; declare an "
                 "exchange with a binding. To publish straight to queues, write role: application, with "
                 "the permission write: ^amq[.]default$",
             )

@@ -17,6 +17,9 @@ from warren.components.settings.rabbitmq.names import build_name_pattern, build_
 from warren.components.settings.rabbitmq.patterns import find_pattern_error, may_match_pattern
 from warren.components.settings.rabbitmq.plugins import STREAM
 
+ROLE_RIGHTS = {"producer": ("write",), "consumer": ("read",), "service": ("write", "read")}
+"""The permissions that each role has on the declared names."""
+
 _RESERVED = "warren[.]|federation: |amq[.]"
 """What the names of warren and RabbitMQ begin with. Permissions call the default exchange `amq.default`."""
 
@@ -42,19 +45,19 @@ def list_application_patterns(
     """
     if any(broker.authentication is not None for broker in brokers):
         return [".*"]
-    rights = (user.permissions.get(vhost) for user in topology.users.values())
+    rights = (user.find_permission(vhost) for user in topology.users.values())
     return sorted({right.configure for right in rights if right} - {NOTHING, ""})
 
 
-def _list_used_patterns(topology: Topology, vhost: str, role: str) -> list[str]:
-    """Returns the patterns of what applications may read, or for a `producer` write.
+def _list_used_patterns(topology: Topology, vhost: str, right: str) -> list[str]:
+    """Returns the patterns of what applications may `read` or `write`.
 
     Their objects outlast the right to declare them. A pattern of all names tells none of them apart, and one
     that only lists the role's own names excludes nothing.
     """
-    declared = set(list_role_names(topology, vhost, role))
-    rights = (user.permissions.get(vhost) for user in topology.users.values())
-    patterns = {right.read if role == "consumer" else right.write for right in rights if right}
+    declared = set(list_role_names(topology, vhost, right))
+    permissions = (user.find_permission(vhost) for user in topology.users.values())
+    patterns: set[str] = {getattr(one, right) for one in permissions if one}
     return sorted(
         pattern
         for pattern in patterns - {NOTHING, ""}
@@ -107,29 +110,32 @@ def _may_match_any(patterns: Sequence[str], name: str) -> bool:
     return any(may_match_pattern(pattern, name) for pattern in patterns)
 
 
-def list_role_names(topology: Topology, vhost: str, role: str) -> list[str]:
-    """Returns the queues that a `consumer` may read, or the exchanges that a `producer` may publish to."""
+def list_role_names(topology: Topology, vhost: str, right: str) -> list[str]:
+    """Returns the queues that a role may `read`, or the exchanges that it may `write` to."""
     content = topology.vhosts[vhost]
-    if role == "consumer":
+    if right == "read":
         return list(content.queues)
     return [name for name, item in exchanges_in_use(content).items() if not item.internal]
 
 
 def build_role_pattern(
-    topology: Topology, vhost: str, role: str, brokers: Collection[Broker]
+    topology: Topology, vhost: str, role: str, right: str, brokers: Collection[Broker]
 ) -> str:
-    """Returns `read` of a `consumer`, or `write` of a `producer`. It may be too long for RabbitMQ.
+    """Returns one of a role's `ROLE_RIGHTS`. The pattern may be too long for RabbitMQ.
 
-    The pattern may match both queues and exchanges: a binding needs `read` and `write`, and neither role has
-    both. RabbitMQ itself refuses messages to an internal exchange. Only the stream protocol publishes
-    straight to a queue.
+    It may match both queues and exchanges. To bind or unbind, a user needs `write` on the destination and
+    `read` on the exchange, so a `service`, which has both rights, reads no exchange. RabbitMQ itself refuses
+    messages to an internal exchange. Only the stream protocol publishes straight to a queue.
     """
-    names = list_role_names(topology, vhost, role)
+    names = list_role_names(topology, vhost, right)
     excluded = list_application_patterns(topology, vhost, brokers)
-    excluded += [one for one in _list_used_patterns(topology, vhost, role) if one not in excluded]
-    if role == "producer" and any(STREAM in enabled_protocols(broker) for broker in brokers):
-        queues = topology.vhosts[vhost].queues
-        if streams := [name for name, queue in queues.items() if queue.type == "stream"]:
-            excluded.append(build_names_pattern(streams))
+    excluded += [one for one in _list_used_patterns(topology, vhost, right) if one not in excluded]
+    queues, exchanges = topology.vhosts[vhost].queues, topology.vhosts[vhost].exchanges
+    if (role, right) == ("service", "read") and exchanges:
+        excluded.append(build_names_pattern(exchanges))
+    has_protocol = any(STREAM in enabled_protocols(broker) for broker in brokers)
+    streams = [name for name, queue in queues.items() if queue.type == "stream"]
+    if right == "write" and has_protocol and streams:
+        excluded.append(build_names_pattern(streams))
     pattern = build_selection_pattern(names, excluded)
     return build_names_pattern(names) if pattern is None else f"^({pattern})$"

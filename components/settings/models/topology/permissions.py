@@ -72,6 +72,14 @@ def find_matching_link_object(pattern: str) -> str | None:
 ALL_BUT_LINK_OBJECTS = r"^(?!warren[.]|federation: ).*"
 """Matches every name but those of links, for frameworks that name their queues themselves."""
 
+_OF_FRAMEWORKS = r"^(?!warren[.]|federation: |amq[.]rabbitmq[.](?!reply-to))"
+"""The exchanges under `amq.rabbitmq.` have the traces of all messages, and the brokers' logs and events."""
+
+FRAMEWORK_PERMISSION = Permission(
+    configure=_OF_FRAMEWORKS, write=_OF_FRAMEWORKS, read=_OF_FRAMEWORKS
+)
+"""A framework declares, binds and reads queues of random names, and replies by the default exchange."""
+
 
 def validate_permissions(permissions: Mapping[str, Permission]) -> Iterator[Finding]:
     """Reports patterns that match links' own queues."""

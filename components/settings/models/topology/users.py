@@ -12,7 +12,11 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from warren.components.settings.models.topology.limits import UserLimits
-from warren.components.settings.models.topology.permissions import Permission, TopicPermission
+from warren.components.settings.models.topology.permissions import (
+    FRAMEWORK_PERMISSION,
+    Permission,
+    TopicPermission,
+)
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.settings.values import ObjectName, Tag
@@ -23,17 +27,20 @@ VhostName = ObjectName
 class User(Model):
     """A RabbitMQ user of an application, or of an operator."""
 
-    role: Literal["producer", "consumer", "application", "monitoring", "administrator"] = Field(
+    role: Literal[
+        "producer", "consumer", "service", "framework", "application", "monitoring", "administrator"
+    ] = Field(
         description="producer: publishes to the declared exchanges, and to those of RabbitMQ's own that are "
-        "the source of a declared binding. consumer: reads the declared queues. "
+        "the source of a declared binding. consumer: reads the declared queues. service: does both. "
+        "framework: declares, deletes and uses any queue and exchange but those of links, as Celery does. "
         "application: has the given `permissions`. monitoring: reads metrics and the "
         "management API. administrator: may do everything. The last two use the management API "
         "only, not AMQPS, and have a different password in each region."
     )
     vhosts: list[VhostName] | None = Field(
         default=None,
-        description="Vhosts of a producer or consumer; required if the stack has several. A monitoring "
-        "user has all by default.",
+        description="Vhosts of a producer, consumer, service or framework; required if the stack has "
+        "several. A monitoring user has all by default.",
     )
     permissions: dict[VhostName, Permission] = Field(
         default_factory=dict, description="Permissions of a user with role application, by vhost."
@@ -106,6 +113,12 @@ class User(Model):
                 "permissions",
                 f"role {self.role} has fixed permissions; write role: application to set your own",
             )
+
+    def find_permission(self, vhost: str) -> Permission | None:
+        """Returns the patterns of an application or a framework in a vhost; None if it has none there."""
+        if self.role == "framework" and (self.vhosts is None or vhost in self.vhosts):
+            return FRAMEWORK_PERMISSION
+        return self.permissions.get(vhost)
 
     @property
     def is_operator(self) -> bool:

@@ -141,7 +141,7 @@ def _replace_vhost(dice: Dice, drawn: Messaging) -> Messaging:
 
 
 def _add_user(dice: Dice, drawn: Messaging) -> Messaging:
-    role = dice.pick_one("producer", "consumer", "application")
+    role = dice.pick_one("producer", "consumer", "service", "framework", "application")
     user: dict[str, Any] = {"role": role}
     if role == "application":
         patterns = ("^$", "^work$", "^(orders|app[.].*)$", ".*")

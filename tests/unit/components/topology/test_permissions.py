@@ -100,3 +100,27 @@ def test_a_producer_cannot_publish_straight_to_a_stream():
     assert matches_pattern(reads, "log")
     assert matches_pattern(writes, "in")
     assert not matches_pattern(writes, "log")
+
+
+def define_rights(vhost, *roles):
+    users = {role: {"role": role} for role in roles}
+    topology = Topology.model_validate({"vhosts": {"v": vhost}, "users": users})
+    passwords = dict.fromkeys(users, "example")
+    return build_definitions(topology, topology.users, passwords, LinkDefinitions())["permissions"]
+
+
+def test_added_queues_change_no_pattern_of_a_service():
+    exchanges = {"exchanges": {"orders": {}}}
+    queues = {"queues": {name: {} for name in MANY}}
+    assert define_rights(exchanges, "service") == define_rights(exchanges | queues, "service")
+
+
+def test_service_reads_a_queue_with_the_name_of_an_exchange():
+    (rights,) = define_rights({"exchanges": {"orders": {}}, "queues": {"orders": {}}}, "service")
+    assert matches_pattern(rights["read"], "orders")
+
+
+def test_service_gets_no_name_that_a_framework_declares():
+    vhost = {"exchanges": {"orders": {}}, "queues": {"work": {}}}
+    rights, _ = define_rights(vhost, "service", "framework")
+    assert (rights["write"], rights["read"]) == ("^(orders)$", "^(work)$")
