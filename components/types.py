@@ -2068,6 +2068,47 @@ class UserArgs(TypedDict, total=False):
     read in a standby. Users that may publish have to be fenced. Default: `True`."""
 
 
+class VhostUserArgs(TypedDict, total=False):
+    """A user of a `VirtualHost`."""
+
+    role: Required[Literal["producer", "consumer", "service", "framework", "application", "monitoring", "administrator"]]
+    """producer: publishes to the declared exchanges, and to those of RabbitMQ's own that are the source of
+    a declared binding. consumer: reads the declared queues. service: does both. framework: declares,
+    deletes and uses any queue and exchange but those of links, as Celery does. application: has the
+    given `permissions`. monitoring: reads metrics and the management API. administrator: may do
+    everything. The last two use the management API only, not AMQPS, and have a different password in
+    each region."""
+
+    vhosts: Sequence[str] | None
+    """Vhosts of a producer, consumer, service or framework; required if the stack has several. A
+    monitoring user has all by default. Default: `None`."""
+
+    password: Literal["generated", "given", "hashed"]
+    """generated: warren creates the password. given: it is in the stack's secret `warren:password-<user>`
+    (pulumi config set --secret), with %3A for a colon in the name and %25 for a percent sign. hashed:
+    `warren:password-hash-<user>` has its `password_hash` from a definitions export, and warren does not
+    know the password. Default: `"generated"`."""
+
+    tags: Sequence[str]
+    """Tags in addition to the one that the role gives, such as `management`, `policymaker` or `monitoring`
+    for access to the management API. Default: empty."""
+
+    limits: UserLimitsArgs | None
+    """Limits of this user; topology.limits.users by default. Default: `None`."""
+
+    fenced: bool
+    """Whether fencing applies to the user, so that a closed region refuses it. Write false for users that
+    read in a standby. Users that may publish have to be fenced. Default: `True`."""
+
+    permissions: PermissionArgs | Mapping[str, PermissionArgs] | None
+    """Permissions of a user with role application. They need not stand under the vhost's name. Default:
+    `None`."""
+
+    topics: Mapping[str, TopicPermissionArgs] | Mapping[str, Mapping[str, TopicPermissionArgs]]
+    """Topic permissions by topic exchange; no restriction for exchanges that are not listed. Default:
+    `{}`."""
+
+
 class BackupArgs(TypedDict, total=False):
     """Backups of definitions and messages, encrypted with the stack's secret `warren:backup-password`."""
 
@@ -3016,7 +3057,7 @@ class VirtualHostKeywords(TypedDict, total=False):
     vhost: str | None
     """Name in RabbitMQ; the component's by default. Default: `None`."""
 
-    users: Mapping[str, UserArgs]
+    users: Mapping[str, VhostUserArgs]
     """Users with the role producer, consumer, service, framework or application, by name. Default: `{}`."""
 
     force_destroy: bool
@@ -3060,6 +3101,12 @@ class VirtualHostKeywords(TypedDict, total=False):
 
     operator_policies: Mapping[str, OperatorPolicyArgs]
     """Operator policies, by name. Default: empty."""
+
+    shovels: Mapping[str, VhostShovelArgs]
+    """Shovels within a region, or from or to an external cluster, by name. Default: empty."""
+
+    upstreams: Mapping[str, VhostUpstreamArgs]
+    """Federation upstreams in external clusters or other vhosts, by name. Default: empty."""
 
     limits: VhostLimitsArgs | None
     """Limits of this vhost; topology.limits.vhosts by default. Default: `None`."""

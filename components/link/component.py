@@ -271,7 +271,7 @@ class Link(pulumi.ComponentResource):
         others = {
             **describe_clusters(regions),
             **({"dr": roles} if roles else {}),
-            "topology": vhost.topology,
+            "topology": vhost.with_neighbours,
             "links": [*vhost.links.values(), own],
         }
         names = {f"links[{at}]": f"link '{link}'" for at, link in enumerate([*vhost.links, name])}

@@ -83,7 +83,8 @@ def _parse_shovel(
     }
     declared = link.vhost.topology.vhosts[vhost]
     fields = {key: getattr(declared, key) for key in declared.model_fields_set}
-    topology = {"vhosts": {vhost: {**fields, "shovels": {link.name: ends}}}}
+    own = {**fields, "shovels": {link.name: ends}}
+    topology = {"vhosts": {**link.vhost.with_neighbours.vhosts, vhost: own}}
     others = {**parser.others, "topology": topology}
     parser = replace(parser, places=places, root=root, others=others)
     settings = parser.parse(given)
@@ -124,7 +125,7 @@ def _parse_federation(
     others = {
         **parser.others,
         "regions": {**parser.others["regions"], "external": describe_stand_in("external")},
-        "topology": vhost.topology,
+        "topology": vhost.with_neighbours,
         "links": [{"kind": "federation", "from": "external", "to": target, "vhost": vhost.vhost}],
     }
     places = {key: (*root, key) for key in _OF_FEDERATION}

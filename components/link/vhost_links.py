@@ -46,7 +46,7 @@ class VhostLinks:
         parser: StackArguments,
     ) -> list[OutsideLink]:
         """Adds a link with a broker outside, and returns each cluster's part as it is to be deployed."""
-        self._settings = settings.model_copy(update={"topology": self._vhost.topology})
+        self._settings = settings.model_copy(update={"topology": self._vhost.with_neighbours})
         names = {end.region: end.context.cluster_name(end.region) for end in external.clusters}
         title = f"link '{parser.name}'"
         with use_wording(parser.wording):

@@ -38,7 +38,7 @@ def build_vhost_document(
     region = facts.region
     others = (*BUILT_IN_USERS, *borrowed)
     links = LinkContext(
-        topology,
+        drop_parameters(topology),
         upstreams={},
         cluster_names={region: facts.context.cluster_name(region)},
     )
@@ -54,7 +54,22 @@ def build_vhost_document(
     return {**document, "users": users}
 
 
+def drop_parameters(topology: Topology) -> Topology:
+    """Returns the topology without the vhosts' own shovels and upstreams."""
+    none: dict[str, Any] = {"shovels": {}, "upstreams": {}}
+    vhosts = {name: vhost.model_copy(update=none) for name, vhost in topology.vhosts.items()}
+    return topology.model_copy(update={"vhosts": vhosts})
+
+
 def add_conversion(document: Mapping[str, Any], vhost: str) -> dict[str, Any]:
-    """Returns the document with the vhost in a list that all share, for `warren_replication_config.erl`."""
-    shared = {"global_parameters": [{"name": "warren_converting", "value": [vhost]}]}
+    """Returns the document with the vhost among those that convert classic queues."""
+    return add_shared_parameter(document, "warren_converting", [vhost])
+
+
+def add_shared_parameter(
+    document: Mapping[str, Any], name: str, entries: list[str]
+) -> dict[str, Any]:
+    """Returns the document with entries of a list that all share, for `warren_replication_config.erl`."""
+    parameter = {"name": name, "value": entries}
+    shared = {"global_parameters": [*document.get("global_parameters", ()), parameter]}
     return {**document, **shared, "owner": {**document.get("owner", {}), "shared": shared}}

@@ -18,7 +18,7 @@ from warren.components.settings.keywords.validation import (
 )
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.users import User
-from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.model import Finding, Loc
 from warren.components.shared.internals import get_internals
 
 Cluster = RabbitMQCluster | ClusterReference
@@ -68,6 +68,34 @@ def mark_given_passwords(
         for name, user in cast("Mapping[str, Any]", users).items()
     }
     return {**arguments, "users": marked}
+
+
+def key_rights_by_vhost(
+    arguments: Mapping[str, Any], vhost: str
+) -> tuple[dict[str, Any], set[Loc]]:
+    """Returns the arguments with the users' rights under the vhost's name, as a stack file has them, and the
+    paths of the keys that were added."""
+    given = arguments.get("users")
+    if not isinstance(given, Mapping):
+        return dict(arguments), set()
+    users = dict(cast("Mapping[str, Any]", given))
+    added: set[Loc] = set()
+    for name, user in [*users.items()]:
+        for key, depth in (("permissions", 1), ("topics", 2)):
+            rights: Any = user.get(key, {}) if _has_depth(user, 0) else {}
+            is_keyed = _has_depth(rights, depth) and (vhost in rights or any(rights.values()))
+            if rights and not is_keyed:
+                users[name] = {**users[name], key: {vhost: rights}}
+                added.add(("topology", "users", name, key, vhost))
+    return {**arguments, "users": users}, added
+
+
+def _has_depth(value: object, depth: int) -> bool:
+    """Returns whether a value is a mapping, and so are all values on this many levels below it."""
+    if not isinstance(value, Mapping):
+        return False
+    items = cast("Mapping[str, object]", value).values()
+    return depth == 0 or all(_has_depth(item, depth - 1) for item in items)
 
 
 def find_unreplicated(

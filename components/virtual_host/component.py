@@ -69,8 +69,8 @@ class VirtualHost(pulumi.ComponentResource, HasInternals[VhostDefinitions]):
         definitions.check_effects()
         self._internals = definitions
 
-        if lent := definitions.list_lenders_parts():
-            opts = pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(depends_on=lent))
+        if needed := definitions.list_needed_parts():
+            opts = pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(depends_on=needed))
         opts = identity.extend_options(build_object_options(allow_renewals(opts)))
         super().__init__(_TYPE, name, definitions.describe_inputs(), opts)
         definitions.create(self)

@@ -35,7 +35,6 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.dr import Dr, list_exclusions
 from warren.components.settings.models.links import LinkBase
-from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
 from warren.components.settings.models.topology.vhost import Vhost
@@ -56,6 +55,7 @@ from warren.components.topology.users import Users, UsersArgs
 from warren.components.virtual_host.arguments import (
     Cluster,
     find_unreplicated,
+    key_rights_by_vhost,
     list_brokers,
     mark_given_passwords,
     refer_to,
@@ -64,6 +64,15 @@ from warren.components.virtual_host.arguments import (
 )
 from warren.components.virtual_host.credentials import Login
 from warren.components.virtual_host.logins import Logins
+from warren.components.virtual_host.parameters import (
+    Neighbour,
+    add_parameters,
+    confine_users,
+    describe_roles,
+    get_neighbours,
+    select_neighbours,
+    select_vhost,
+)
 from warren.components.virtual_host.stack_rules import check_by_stack_rules, list_vhost_changes
 
 _CONVERSION = "convert_classic_queues"
@@ -78,6 +87,8 @@ class VhostDefinitions:
     Attributes:
         vhost: its name in RabbitMQ.
         clusters: its clusters, by name.
+        topology: it and its users.
+        with_neighbours: also has the other vhosts that its shovels and upstreams name.
         regions: those of its clusters that are in this program.
         links: the links that the program has added so far, by name.
         roles: the roles that those links were validated with.
@@ -109,8 +120,13 @@ class VhostDefinitions:
         self._parser = self._describe_arguments(identity.given_name)
         self._parser.refuse(validate_clusters(clusters))
         self._index_clusters(clusters)
-        keywords = mark_given_passwords(arguments, passwords)
-        self.topology, self._brokers = self._parse(self._parser, keywords)
+        keywords, implied = key_rights_by_vhost(
+            mark_given_passwords(arguments, passwords), str(self._parser.root[-1])
+        )
+        self._parser = replace(self._parser, implied=implied)
+        self._neighbours: list[Neighbour] = []
+        self.with_neighbours, self._brokers = self._parse(self._parser, keywords)
+        self.topology = select_vhost(self.with_neighbours, self.vhost)
         users = self.topology.users
         self._own_users = {name: user for name, user in users.items() if name not in lenders}
         self._validate(passwords, lenders)
@@ -134,8 +150,9 @@ class VhostDefinitions:
             inputs[_CONVERSION] = self._conversion
         return inputs
 
-    def list_lenders_parts(self) -> list[pulumi.Resource]:
-        return [part for lender in self._lenders.values() for part in lender.parts]
+    def list_needed_parts(self) -> list[pulumi.Resource]:
+        """Returns the resources of the vhosts whose users, queues or exchanges it uses."""
+        return [part for one in (*self._lenders.values(), *self._neighbours) for part in one.parts]
 
     def create(self, component: pulumi.Resource) -> None:
         self._users = Users(
@@ -158,6 +175,9 @@ class VhostDefinitions:
                 get_held_changes().add_resource(secret)
         self.parts = list_children(component)
         get_claims().additions += self.parts
+        get_neighbours(self.clusters)[self.vhost] = Neighbour(
+            self.with_neighbours.vhosts, self.parts
+        )
 
     def request_login(self, user: str, cluster: str) -> None:
         """Has a failover create a login that the program hands out, with its vhost if that is new."""
@@ -213,6 +233,8 @@ class VhostDefinitions:
     def _validate(
         self, passwords: Mapping[str, object], lenders: Mapping[str, VhostDefinitions | None]
     ) -> None:
+        if self._neighbours:  # in which its users must not have rights
+            self._parser.refuse_keys(("topology",), self.topology.find_errors())
         omitted = OmittedMembers(self.vhost, self.clusters, self.groups.values())
         self._elsewhere = omitted.elsewhere
         self._parser.refuse(
@@ -223,7 +245,7 @@ class VhostDefinitions:
                 *omitted.find_errors(),
             ]
         )
-        changes = list_vhost_changes(self.topology, self.clusters, self.regions)
+        changes = list_vhost_changes(self.with_neighbours, self.vhost, self.clusters, self.regions)
         self._warnings = check_by_stack_rules(changes, self._parser)
         # A deployed vhost serves its other users, so it only gets a warning.
         if not self._identity.urns:
@@ -235,10 +257,9 @@ class VhostDefinitions:
         places: dict[str, Loc] = {key: (*root, key) for key in Vhost.model_fields}
         del places[_CONVERSION]  # its rule needs the roles, which the clusters' facts stand for
         places |= {key: ("topology", key) for key in ("users", "password_generations")}
-        others = {"topology": {"vhosts": {root[-1]: {}}, "users": {}}}
         names = {f"topology.vhosts.{root[-1]}.": "", "topology.": "", "broker.": "the cluster's "}
         return StackArguments(
-            "VirtualHost", name, VirtualHostArguments, places, others, root, names=names
+            "VirtualHost", name, VirtualHostArguments, places, root=root, names=names
         )
 
     def _parse(
@@ -246,27 +267,41 @@ class VhostDefinitions:
     ) -> tuple[Topology, pulumi.Output[list[Broker]]]:
         """Returns the topology, and its clusters' brokers. They fail if it does not fit another stack's."""
 
-        def parse(regions: Mapping[str, RegionBase], *, with_rules: bool = True) -> Topology:
-            others = {**parser.others, **describe_clusters(regions)}
-            return replace(parser, others=others, with_rules=with_rules).parse(arguments).topology
+        def parse(stack: Mapping[str, Any], *, with_rules: bool = True) -> Topology:
+            vhosts = {key: one for other in self._neighbours for key, one in other.vhosts.items()}
+            topology = {"vhosts": {**vhosts, parser.root[-1]: {}}, "users": {}}
+            others = {**stack, "topology": topology}
+            settings = replace(parser, others=others, with_rules=with_rules).parse(arguments)
+            return confine_users(settings.topology, self.vhost)
 
         def parse_for_facts(facts: Mapping[str, ClusterFacts]) -> Topology:
             parser.refuse(find_unreplicated(facts, is_converting=bool(self._conversion)))
-            topology = parse({key: describe_region(key, known) for key, known in facts.items()})
+            stack = describe_clusters(
+                {key: describe_region(key, one) for key, one in facts.items()}
+            )
+            if has_parameters:
+                stack |= describe_roles(facts, self.regions, parser)
+            topology = parse(stack)
             overlong = find_overlong_roles(topology, facts, [one.broker for one in facts.values()])
             refuse_unsafe(overlong, parser.refuse_paths)
             return topology
 
         def check_brokers(facts: Mapping[str, ClusterFacts]) -> list[Broker]:
-            parse_for_facts(facts)
+            self.with_neighbours = parse_for_facts(
+                facts
+            )  # only now do its shovels follow the primary
             return [one.broker for one in facts.values()]
 
+        stand_in = ExistingRegion(cloud="existing", context="unknown")
+        unknown = describe_clusters(dict.fromkeys(self.clusters, stand_in))
+        if has_parameters := bool(arguments.get("shovels") or arguments.get("upstreams")):
+            vhost = parse(unknown, with_rules=False).vhosts[self.vhost]
+            self._neighbours = select_neighbours(self.vhost, vhost, self.clusters, parser)
         if len(self.regions) == len(self.clusters):
             known = {name: region.facts for name, region in self.regions.items()}
             brokers = [one.broker for one in known.values()]
             return parse_for_facts(known), pulumi.Output.from_input(brokers)
-        unknown = ExistingRegion(cloud="existing", context="unknown")
-        topology = parse(dict.fromkeys(self.clusters, unknown), with_rules=False)
+        topology = parse(unknown, with_rules=False)
         facts = {key: refer_to(cluster).facts for key, cluster in self.clusters.items()}
         return topology, pulumi.Output.all(**facts).apply(check_brokers)
 
@@ -368,15 +403,24 @@ class VhostDefinitions:
 
         candidates = self.clusters.keys() & {*facts.candidates}
         if not candidates > {cluster}:
-            return self._add_conversion(build(cluster), facts)
+            return self._complete_document(build(cluster), cluster, facts)
         documents = {name: build(name) for name in candidates}
+        compared = {
+            name: add_parameters(
+                one, self.vhost, self.with_neighbours, name, facts, is_for_revision=True
+            )
+            for name, one in documents.items()
+        }
         region = self.regions.get(cluster)
         exclusions = list_exclusions(region.settings.dr, Topology()) if region else {}
         excluded = [vhost for vhost, patterns in exclusions.items() if patterns is None]
         group = f"{facts.context.prefix}vhost/{self.vhost}"
-        owner = {"revision": build_vhost_revision(group, documents, excluded)}
-        return self._add_conversion({**documents[cluster], "owner": owner}, facts)
+        owner = {"revision": build_vhost_revision(group, compared, excluded)}
+        return self._complete_document({**documents[cluster], "owner": owner}, cluster, facts)
 
-    def _add_conversion(self, document: dict[str, Any], facts: ClusterFacts) -> dict[str, Any]:
+    def _complete_document(
+        self, document: dict[str, Any], cluster: str, facts: ClusterFacts
+    ) -> dict[str, Any]:
+        document = add_parameters(document, self.vhost, self.with_neighbours, cluster, facts)
         is_converting = self._conversion is not False and facts.failover == "replicated"
         return add_conversion(document, self.vhost) if is_converting else document

@@ -11,6 +11,7 @@ from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.rules.primary_links import resolve_primary
 from warren.components.settings.rules.unsafe import find_unsafe
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.shared.argument_names import use_wording
@@ -47,11 +48,12 @@ def _list_warnings(settings: Settings) -> list[str]:
 
 
 def list_vhost_changes(
-    topology: Topology, clusters: Iterable[str], regions: Mapping[str, RegionResources]
+    topology: Topology, vhost: str, clusters: Iterable[str], regions: Mapping[str, RegionResources]
 ) -> list[SettingsChange]:
     """Returns what a vhost changes in its clusters' settings, with the roles of each `Failover` among them.
 
     Args:
+        topology: also has the other vhosts that its shovels and upstreams name.
         regions: those of the clusters that are in this program.
     """
     specs = {name: ExistingRegion(cloud="existing", context=name) for name in clusters}
@@ -62,6 +64,9 @@ def list_vhost_changes(
         for region in regions.values()
         if region.settings.dr.replicates_queues
     }
+    others = {name: one for name, one in topology.vhosts.items() if name != vhost}
+    if others:
+        plain = plain.model_copy(update={"topology": Topology(vhosts=others, users={})})
     changes: list[SettingsChange] = []
     for stack in list(stacks.values()) or [plain]:
         keys = {
@@ -69,5 +74,7 @@ def list_vhost_changes(
             "dr": stack.dr,
         }
         before = plain.model_copy(update=keys)
-        changes.append(SettingsChange(before, before.model_copy(update={"topology": topology})))
+        # With a cluster of another stack, no rule has read the topology yet.
+        after = resolve_primary(before.model_copy(update={"topology": topology}))
+        changes.append(SettingsChange(resolve_primary(before), after))
     return changes

@@ -37,7 +37,7 @@ shop = mq.VirtualHost(
     "shop",
     clusters=[cluster],
     queues={"orders.work": {"type": "quorum"}},
-    users={"shop": {"role": "application", "permissions": {"shop": {"write": ".*", "read": ".*"}}}},
+    users={"shop": {"role": "application", "permissions": {"write": ".*", "read": ".*"}}},
     passwords={"shop": config.require_secret("password")},
 )
 pulumi.export("peers", {region: cluster.peer})

@@ -12,8 +12,6 @@ billing = VirtualHost(
     "billing",
     clusters=[east, west],
     queues={"invoices": {}, "drafts": {}},
-    users={
-        "clerk": {"role": "application", "permissions": {"billing": {"write": ".*", "read": ".*"}}}
-    },
+    users={"clerk": {"role": "application", "permissions": {"write": ".*", "read": ".*"}}},
 )
 pulumi.export("credentials", billing.credentials("clerk", east))

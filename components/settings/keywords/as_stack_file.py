@@ -49,6 +49,7 @@ class StackArguments:
         names: the component's own names of keys, as `Wording` takes them.
         with_rules: whether the rules between sections run. They need to know the brokers.
         unreported: the paths of stand-ins in the settings, whose errors only repeat others.
+        implied: the paths in the settings whose last key the arguments leave out.
     """
 
     component: str
@@ -61,6 +62,7 @@ class StackArguments:
     names: Mapping[str, str] = field(default_factory=dict[str, str])
     with_rules: bool = True
     unreported: Collection[Loc] = ()
+    implied: Collection[Loc] = ()
 
     @property
     def wording(self) -> Wording:
@@ -125,6 +127,9 @@ class StackArguments:
 
     def _locate(self, loc: Loc) -> Loc:
         """Returns the path in the arguments of a path in the settings, as far as there is one."""
+        for end in range(len(loc), 0, -1):
+            if loc[:end] in self.implied:
+                loc = (*loc[: end - 1], *loc[end:])
         around = [
             (len(place), key) for key, place in self.places.items() if loc[: len(place)] == place
         ]

@@ -22,6 +22,7 @@ from warren.components.settings.models.monitoring import Monitoring
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.peer_record import PeerRecord
 from warren.components.settings.models.stack import LossName, Settings, Tls
+from warren.components.settings.models.topology.permissions import Permission, TopicPermission
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User, VhostName
 from warren.components.settings.models.topology.vhost import Vhost
@@ -130,13 +131,32 @@ FailoverArguments = create_model(
     ),
 )
 
+_Topics = dict[ObjectName, TopicPermission]
+
+VhostUser = create_model(
+    "VhostUser",
+    __base__=Model,
+    __doc__="A user of a `VirtualHost`.",
+    **take_fields_except(User, "permissions", "topics"),
+    permissions=_define_field(
+        Permission | dict[VhostName, Permission] | None,
+        None,
+        "Permissions of a user with role application. They need not stand under the vhost's name.",
+    ),
+    topics=_define_field(
+        _Topics | dict[VhostName, _Topics],
+        {},
+        "Topic permissions by topic exchange; no restriction for exchanges that are not listed.",
+    ),
+)
+
 VirtualHostArguments = create_model(
     "VirtualHostArguments",
     __base__=Model,
     __doc__="Arguments of `VirtualHost`.",
     vhost=_define_field(VhostName | None, None, "Name in RabbitMQ; the component's by default."),
     users=_define_field(
-        dict[ObjectName, User],
+        dict[ObjectName, VhostUser],
         {},
         "Users with the role producer, consumer, service, framework or application, by name.",
     ),
@@ -152,7 +172,7 @@ VirtualHostArguments = create_model(
         "What the next update may drop, as its refusal names it: messages/VHOST. Remove it afterwards.",
     ),
     **take_fields(Topology, "password_generations"),
-    **take_fields_except(Vhost, "shovels", "upstreams"),
+    **take_fields_except(Vhost),
 )
 
 _KEY_GENERATION = _define_field(

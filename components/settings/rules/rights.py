@@ -15,6 +15,7 @@ from warren.components.settings.models.topology.name_selection import (
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.settings.rabbitmq.names import MAX_PATTERN_BYTES
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.argument_names import is_stack_shaped
 
 _OBJECTS = {"write": "exchanges", "read": "queues"}
 """What each permission of a role is for."""
@@ -78,12 +79,14 @@ def find_overlong_roles(
         for vhost in (vhost for vhost in vhosts if (role, vhost) in overlong):
             objects = _OBJECTS[overlong[role, vhost]]
             example = ", ".join(f"{right}: '^orders'" for right in ROLE_RIGHTS[role])
+            if is_stack_shaped():
+                example = f"{json.dumps(vhost, ensure_ascii=False)}: {{{example}}}"
             yield (
                 ("topology", "users", name, "role"),
                 f"only a list tells the declared {objects} of vhost '{vhost}' from what other users may "
                 f"declare or use there, and it exceeds RabbitMQ's {MAX_PATTERN_BYTES} bytes; write role: "
                 f"application, with a pattern for its {objects}, such as permissions: "
-                f"{{{json.dumps(vhost, ensure_ascii=False)}: {{{example}}}}}",
+                f"{{{example}}}",
             )
 
 

@@ -18,6 +18,9 @@ from warren.observe.status.links import describe_stray_link
 _LONGEST = 200
 """Characters of RabbitMQ's reason that are shown."""
 
+_OF_VHOSTS = ("shovel", "federation-upstream")
+"""The components of the parameters of a `VirtualHost` that move messages."""
+
 WRONG_HOST = "the other broker's certificate is for another host name"
 
 _REASONS = {
@@ -78,7 +81,7 @@ def list_stopped_links(
     """Describes the shovels and upstreams that do not run, or run in a closed region; also a migration's.
 
     Args:
-        owned: the documents of the region's link objects.
+        owned: the documents of the region's `VirtualHost`s and link objects.
         is_open: whether the region should run those that follow the primary; None if unknown.
 
     Raises:
@@ -92,6 +95,7 @@ def list_stopped_links(
             for one in owned
             for item in one.get("parameters", ())
             if item["name"].startswith(LINK_PREFIX)
+            or ("vhosts" in one and name_running_component(item["component"]) in _OF_VHOSTS)
         ),
     ]
     declared = [x for x in declared if is_open is not None or not is_template(x["component"])]

@@ -20,6 +20,7 @@ from warren.components.settings.models.topology.permissions import (
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.settings.values import ObjectName, Tag
+from warren.components.shared.argument_names import is_stack_shaped
 
 VhostName = ObjectName
 
@@ -97,10 +98,12 @@ class User(Model):
             )
         if self.role == "application":
             if not self.permissions:
+                example = "{write: ^orders$, read: ^orders[.]work$}"
+                if is_stack_shaped():
+                    example = f"{{shop: {example}}}"
                 yield (
                     "permissions",
-                    "missing; a user of role application needs them for each vhost, such as {shop: "
-                    "{write: ^orders$, read: ^orders[.]work$}}",
+                    f"missing; a user of role application needs them, such as {example}",
                 )
             if self.vhosts is not None:
                 yield (

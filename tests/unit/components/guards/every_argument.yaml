@@ -148,6 +148,8 @@ VirtualHost:
     - policies=dict(short=dict(pattern="^tmp", apply_to="queues", definition={"max-length":9})) -> Job shop-east
     - operator_policies=dict(short=dict(pattern="^tmp", definition={"max-length":9})) -> Job shop-east
     - limits=dict(max_queues=100) -> Job shop-east
+    - shovels=dict(copy=dict(source=dict(exchange="amq.fanout"), destination=dict(queue="work"))) -> Job shop-east
+    - upstreams=dict(own=dict(exchange="amq.topic")) -> Job shop-east
 
 FederationLink:
   program: &link |

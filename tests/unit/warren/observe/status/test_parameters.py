@@ -32,3 +32,11 @@ def test_a_shovel_from_an_external_cluster_that_runs_in_a_closed_region_is_a_pro
     management = SimpleNamespace(get={"/api/shovels": [shovel | {"state": "running"}]}.get)
     found = list_stopped_links(management, document, is_open=is_open)
     assert ["runs in a region that is not primary" in text for text in found] == [True] * problems
+
+
+def test_a_stopped_shovel_of_a_virtual_host_is_a_problem():
+    names = {"shovel": "retry", "vhost-limits": "limits"}
+    parameters = [{"vhost": "/", "component": key, "name": name} for key, name in names.items()]
+    owned = {"vhosts": [{"name": "/"}], "parameters": parameters}
+    (found,) = list_stopped_links(SimpleNamespace(get={}.get), {}, owned, is_open=True)
+    assert found.startswith("shovel retry in vhost / does not run")
