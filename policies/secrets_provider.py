@@ -107,11 +107,15 @@ def read_secrets_provider(project: Path, stack: str) -> str | None:
     """Returns `secretsprovider` of the stack file; "" if it is not set, None if there is no such file."""
     if re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9_.-]*", stack) is None:
         return None
-    file = project / f"Pulumi.{stack}.yaml"
+    folder = _read_top_level_key(project / "Pulumi.yaml", "stackConfigDir") or ""
+    return _read_top_level_key(
+        project / folder.lstrip("/") / f"Pulumi.{stack}.yaml", "secretsprovider"
+    )
+
+
+def _read_top_level_key(file: Path, key: str) -> str | None:
+    """Returns "" without the key, and None without the file. A policy pack's process has no YAML parser."""
     if not file.is_file():
         return None
-    # Pulumi writes this key at the top level of the file. A policy pack's process has no YAML parser.
-    match = re.search(
-        r"^secretsprovider:[ \t]*(\S.*?)?[ \t]*(?:[ \t]#.*)?$", file.read_text("utf-8"), re.M
-    )
+    match = re.search(rf"^{key}:[ \t]*(\S.*?)?[ \t]*(?:[ \t]#.*)?$", file.read_text("utf-8"), re.M)
     return (match[1] or "").strip("\"'") if match else ""

@@ -133,11 +133,11 @@ def declare_roles(
 def _update_outputs(file: Path) -> None:
     """Updates the stack's outputs. Imports late, since loading the state's modules takes time."""
     from warren.deploy.engines.output_roles import update_output_roles
-    from warren.project.project import read_project
+    from warren.project.project import identify_stack_file, read_project
 
     try:
         update_output_roles(
-            read_project(file.parent, file.name.removeprefix("Pulumi.").removesuffix(".yaml")),
+            read_project(*identify_stack_file(file)),
             print_progress,
         )
     except WarrenError as error:

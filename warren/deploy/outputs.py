@@ -18,7 +18,7 @@ from warren.deploy.users import add_user, has_user
 from warren.errors import WarrenError
 from warren.project.declared_roles import DeclaredRoles, read_declared_roles, read_lost_regions
 from warren.project.own_program import read_own_project
-from warren.project.project import Project, read_project
+from warren.project.project import Project, identify_stack_file, locate_stack_file, read_project
 from warren.project.suggestions import mark_own_program
 from warren.recover.break_glass import read_outputs_from_region
 
@@ -178,12 +178,12 @@ def find_stack_file(
             for name, region in outputs.regions.items()
         ):
             return None
-    return directory / f"Pulumi.{stack}.yaml"
+    return locate_stack_file(directory, stack)
 
 
 def load_declared_roles(file: Path | None) -> DeclaredRoles | None:
     """Returns the roles in a stack file; None without one, or if it cannot be read."""
     if file is None:
         return None
-    project = _read_project_or_none(file.parent, file.stem.removeprefix("Pulumi."))
+    project = _read_project_or_none(*identify_stack_file(file))
     return None if project is None else read_declared_roles(project)

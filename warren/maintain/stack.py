@@ -29,7 +29,7 @@ from warren.observe.status.waiting import wait_until_healthy
 from warren.project import settings, stack_file
 from warren.project.procedure import Procedure, Step
 from warren.project.progress import Progress
-from warren.project.project import Project, read_project
+from warren.project.project import Project, locate_stack_file, read_project
 from warren.project.stack_edit import Edits, Key, apply_edits
 from warren.project.suggestions import suggest_command
 from warren.project.yaml_values import parse_yaml
@@ -63,7 +63,7 @@ class MaintainedStack:
 
     @property
     def file(self) -> Path:
-        return (self.directory / f"Pulumi.{self.name}.yaml").resolve()
+        return locate_stack_file(self.directory, self.name).resolve()
 
     def read_text(self) -> str:
         """Reads the stack file, and keeps its line endings; "" for a program of the user's own."""

@@ -8,7 +8,14 @@ from pathlib import Path
 
 from warren.errors import WarrenError
 from warren.project import yaml_file
-from warren.project.project import OWN, Project, check_stack_name, list_stacks, read_project
+from warren.project.project import (
+    OWN,
+    Project,
+    check_stack_name,
+    list_stacks,
+    locate_program,
+    read_project,
+)
 from warren.values import value_at
 
 _OUR_PROGRAM = re.compile(r"\bcomponents(\.| import .*\b)program\b")
@@ -25,11 +32,10 @@ def read_own_project(directory: Path, stack: str) -> Project | None:
             return None
         main = yaml_file.read_mapping(directory / "Pulumi.yaml")
         runtime = value_at(main, "runtime", "name") or main.get("runtime")
-        if runtime == "python":
-            entry = directory / str(main.get("main") or ".")
-            text = (entry / "__main__.py" if entry.is_dir() else entry).read_text("utf-8")
-            if _OUR_PROGRAM.search(text):
-                return None
+        if runtime == "python" and _OUR_PROGRAM.search(
+            locate_program(directory).read_text("utf-8")
+        ):
+            return None
         projects = {name: read_project(directory, name) for name in _select_files(directory, stack)}
         if runtime and not any(_has_settings(project) for project in projects.values()):
             return projects.get(stack) or Project(directory, str(main.get("name")), stack, {})

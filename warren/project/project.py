@@ -6,6 +6,7 @@ import difflib
 import json
 import re
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, cast
@@ -57,6 +58,10 @@ class Project:
     encrypted: Sequence[str] = ()
     secrets_provider: str = ""
     has_environment: bool = False
+
+    @property
+    def stack_file(self) -> Path:
+        return locate_stack_file(self.directory, self.stack)
 
     def accept_losses(self, losses: Sequence[str]) -> Project:
         """Returns the project with losses that the program's guards accept in this run alone."""
@@ -116,11 +121,45 @@ class Project:
         return self.config.get(f"{OWN}:{key}")
 
 
+def locate_stack_folder(directory: Path) -> Path:
+    """Returns the folder of a project's stack files, by `stackConfigDir` of its Pulumi.yaml."""
+    return _read_path(directory, "stackConfigDir")
+
+
+def _read_path(directory: Path, key: str) -> Path:
+    """Returns a path of Pulumi.yaml. It begins with `directory`, also if it goes on with `..`."""
+    with suppress(WarrenError, OSError):  # `read_project` says what is wrong with the file
+        folder = yaml_file.read_mapping(directory / "Pulumi.yaml").get(key)
+        if isinstance(folder, str) and "\0" not in folder:
+            return directory / folder.lstrip("/")  # Pulumi appends an absolute path too
+    return directory
+
+
+def locate_stack_file(directory: Path, stack: str) -> Path:
+    """Returns the path of a stack's file, which may not exist."""
+    return locate_stack_folder(directory) / f"Pulumi.{stack}.yaml"
+
+
+def locate_program(directory: Path) -> Path:
+    """Returns the file of a project's program in Python, by `main` of its Pulumi.yaml."""
+    entry = _read_path(directory, "main")
+    return entry if entry.suffix == ".py" and not entry.is_dir() else entry / "__main__.py"
+
+
+def identify_stack_file(file: Path) -> tuple[Path, str]:
+    """Returns the project's directory and the stack of a result of `locate_stack_file`."""
+    projects = (folder for folder in file.parents if (folder / "Pulumi.yaml").is_file())
+    directory = next(
+        (one for one in projects if locate_stack_folder(one) == file.parent), file.parent
+    )
+    return directory, file.stem.removeprefix("Pulumi.")
+
+
 def list_stacks(directory: Path) -> list[str]:
     """Returns the stacks that have a file."""
     return sorted(
         file.name.removeprefix("Pulumi.").removesuffix(".yaml")
-        for file in directory.glob("Pulumi.*.yaml")
+        for file in locate_stack_folder(directory).glob("Pulumi.*.yaml")
     )
 
 
@@ -161,16 +200,16 @@ def read_project(directory: Path, stack: str) -> Project:
     keys.refuse_misspelt_keys(directory / "Pulumi.yaml", main, keys.OF_A_PROJECT)
     common = _read_config(directory / "Pulumi.yaml", main)
     name = _read_project_name(directory / "Pulumi.yaml", main.get("name"))
+    file = locate_stack_file(directory, stack)
     if stack not in list_stacks(directory):
         known = ", ".join(list_stacks(directory)) or "none"
         alike = difflib.get_close_matches(stack, list_stacks(directory), 1)
         meant = f"Did you mean '{alike[0]}'? " if alike else ""
         raise WarrenError(
-            f"There is no stack '{stack}': {directory / f'Pulumi.{stack}.yaml'} does not exist.",
+            f"There is no stack '{stack}': {file} does not exist.",
             f"{meant}Choose one with --stack. Stacks: {known}.",
             exit_code=2,
         )
-    file = directory / f"Pulumi.{stack}.yaml"
     own = yaml_file.read_mapping(file)
     keys.refuse_unknown_keys(file, own, keys.OF_A_STACK)
     config: dict[str, Any] = {}

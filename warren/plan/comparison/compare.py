@@ -34,6 +34,7 @@ from warren.plan.differences import PropertyChange
 from warren.plan.existing_namespaces import list_released_namespaces
 from warren.plan.policies import Violation
 from warren.plan.replacement import paths_hidden_from_plan, replacement_paths
+from warren.project.project import locate_stack_file
 from warren.values import value_at
 
 SCHEMA = "warren.comparison/3"
@@ -393,7 +394,7 @@ def compare_with_reference(
         )
         base: dict[str, Any] = {"facts": {}, "resources": [], "regions": {}, "links": []}
         base["violations"] = []
-        if (base_directory / f"Pulumi.{stack}.yaml").exists():
+        if locate_stack_file(base_directory, stack).exists():
             base = describe_in_subprocess(
                 base_directory,
                 stack,

@@ -21,7 +21,7 @@ from warren.errors import WarrenError, blame_program
 from warren.plan.sdk import direct
 from warren.plan.sdk.monitor import Handler, Monitor, Registration
 from warren.project import passwords
-from warren.project.project import Project
+from warren.project.project import Project, locate_program
 from warren.values import Properties
 
 WORKERS = 64
@@ -39,7 +39,7 @@ class ProgramRun:
 
 
 def run_program(project: Project, handler: Handler, *, dry_run: bool) -> ProgramRun:
-    """Runs the project's `__main__.py`.
+    """Runs the project's program in its own folder, as Pulumi does.
 
     Args:
         handler: answers the registrations.
@@ -51,7 +51,7 @@ def run_program(project: Project, handler: Handler, *, dry_run: bool) -> Program
             in warren's own part of it.
     """
     project.refuse_encrypted()
-    program = project.directory / "__main__.py"
+    program = locate_program(project.directory)
     if not program.is_file():
         raise WarrenError(
             f"{program} does not exist.", "Give --cwd the directory with the program.", exit_code=2
@@ -67,7 +67,7 @@ def run_program(project: Project, handler: Handler, *, dry_run: bool) -> Program
             raise cause from None
         if isinstance(error, SyntaxError | ImportError):
             raise _explain_load_error(error, program) from error
-        if (fault := _locate_user_fault(error, project.directory)) is not None:
+        if (fault := _locate_user_fault(error, program.parent)) is not None:
             blame_program(error, fault)
         raise
     # By plain names, since the components may be those of another commit.
@@ -147,8 +147,9 @@ def _run_in_event_loop(project: Project, monitor: Monitor, dry_run: bool) -> Non
     # After a failure, everything that waited for the failed resource fails too: one error is enough.
     loop.set_exception_handler(lambda _loop, _context: None)
     before, path = Path.cwd(), list(sys.path)
-    os.chdir(project.directory)
-    sys.path.insert(0, str(project.directory))
+    program = locate_program(project.directory).absolute()
+    os.chdir(program.parent)
+    sys.path.insert(0, str(program.parent))
     try:
         direct.connect_monitor(monitor, project, dry_run=dry_run)
         secrets = passwords.read_secrets(project, os.environ, needed=not dry_run)
@@ -157,7 +158,7 @@ def _run_in_event_loop(project: Project, monitor: Monitor, dry_run: bool) -> Non
         pulumi.runtime.set_all_config({**project.runtime_config(), **secrets}, list(secrets))
         loop.run_until_complete(
             pulumi.runtime.run_in_stack(
-                lambda: _discard(runpy.run_path("__main__.py", run_name="__main__"))
+                lambda: _discard(runpy.run_path(program.name, run_name="__main__"))
             )
         )
     finally:

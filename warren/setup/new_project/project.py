@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from warren.errors import WarrenError
-from warren.project.project import check_stack_name
+from warren.project.project import check_stack_name, locate_stack_file, locate_stack_folder
 from warren.project.shipped import locate_shipped_folder
 from warren.project.stack_text import format_scalar
 from warren.setup.new_project.files import (
@@ -32,7 +32,7 @@ def stack_file_path(directory: Path, stack: str) -> Path:
         WarrenError: the stack's name is invalid; exit code 2.
     """
     check_stack_name(stack)
-    return directory / f"Pulumi.{stack}.yaml"
+    return locate_stack_file(directory, stack)
 
 
 def schema_comment(directory: Path) -> str:
@@ -65,6 +65,11 @@ def write_named_project(directory: Path, files: Files, cloud: str = "existing") 
     for path, text in (("Pulumi.yaml", format_scalar(name)), ("README.md", name)):
         if path in files:
             files[path] = files[path].replace(PROJECT_NAME, text.encode())
+    folder = locate_stack_folder(directory).relative_to(directory)
+    files = {
+        (folder / path).as_posix() if re.fullmatch(r"Pulumi\..+\.yaml", path) else path: content
+        for path, content in files.items()
+    }
     with _explain_write_errors(directory, "--cwd"):
         # Passwords and keys go there, and a .gitignore that is kept may not name the directory.
         (directory / ".warren").mkdir(parents=True, exist_ok=True, mode=0o700)

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Literal
 
 from warren.errors import WarrenError
+from warren.project.project import locate_stack_folder
 from warren.setup.new_project.files import build_project_files
 from warren.setup.new_project.requirements import Origin
 
@@ -93,6 +94,12 @@ def compare_pipeline(directory: Path) -> list[FileChange]:
         raise WarrenError(
             f"{directory / 'Pulumi.yaml'} does not exist.",
             "Run the command in the project directory, or set --cwd.",
+            2,
+        )
+    if locate_stack_folder(directory) != directory:
+        raise WarrenError(
+            "Pulumi.yaml: stackConfigDir: the workflows read and commit the stack files beside Pulumi.yaml.",
+            "Move the stack files there, and remove the key.",
             2,
         )
     released: dict[str, list[str]] = json.loads(RELEASED_FILES.read_text("utf-8"))

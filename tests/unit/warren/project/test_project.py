@@ -6,10 +6,14 @@ from pathlib import Path
 
 import pytest
 
+from tests.unit.components.guards.updates import Update
 from warren.errors import WarrenError
 from warren.plan.offline import make_plan
 from warren.plan.state import StackState
-from warren.project.project import read_project
+from warren.policies.secrets_provider import read_secrets_provider
+from warren.project.project import identify_stack_file, read_project
+from warren.setup.new_project.project import write_project
+from warren.setup.new_project.workflows import compare_pipeline
 
 
 def write(directory: Path, stack: str) -> Path:
@@ -118,3 +122,34 @@ def test_a_projects_name_fits_into_labels_tags_and_clusters(tmp_path: Path, name
     with pytest.raises(WarrenError, match=r"Pulumi\.yaml: name: ") as caught:
         read_project(tmp_path, "dev")
     assert caught.value.exit_code == 2
+
+
+@pytest.mark.parametrize("folder", ["stacks", "../stacks"])
+def test_stack_files_are_found_in_stack_config_dir(tmp_path: Path, folder: str) -> None:
+    directory = tmp_path / "shop"
+    directory.mkdir()
+    (directory / folder).mkdir()
+    (directory / "Pulumi.yaml").write_text(
+        f"name: shop\nruntime: python\nstackConfigDir: {folder}\n"
+    )
+    write_project(
+        directory, "dev", "secretsprovider: awskms://a\nconfig: {warren:dr: {primary: west}}"
+    )
+    assert [*tmp_path.rglob("Pulumi.dev.yaml")] == [
+        (directory / folder / "Pulumi.dev.yaml").resolve()
+    ]
+    project = read_project(directory, "dev")
+    assert project.section("dr") == {"primary": "west"}
+    assert identify_stack_file(project.stack_file) == (directory, "dev")
+    assert read_secrets_provider(directory, "dev") == "awskms://a"
+    with pytest.raises(WarrenError, match="stackConfigDir: the workflows"):
+        compare_pipeline(directory)
+
+
+@pytest.mark.parametrize(("main", "file"), [("infra", "__main__.py"), ("infra/mq.py", "mq.py")])
+def test_program_is_run_from_main(tmp_path: Path, main: str, file: str) -> None:
+    (write(tmp_path, "config: {}") / "infra").mkdir()
+    (tmp_path / "Pulumi.yaml").write_text(f"name: shop\nruntime: python\nmain: {main}\n")
+    (tmp_path / "infra" / file).write_text("import os, pulumi\npulumi.export('cwd', os.getcwd())")
+    update = Update().run_project(read_project(tmp_path, "dev"))
+    assert update.exported["cwd"] == str(tmp_path / "infra")

@@ -194,11 +194,10 @@ class PulumiEngine:
         from warren.deploy.engines.pulumi.process import InterruptiblePulumi
         from warren.deploy.engines.pulumi.workspace import UnselectingWorkspace
 
-        written = self.project.directory / f"Pulumi.{self.project.stack}.yaml"
         return (automation.LocalWorkspace if selects else UnselectingWorkspace)(
             work_dir=str(directory),
             env_vars={**backend.env, "PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER": "true"},
-            secrets_provider=pulumi_state.secrets_provider(written),
+            secrets_provider=pulumi_state.secrets_provider(self.project.stack_file),
             pulumi_command=InterruptiblePulumi(progress),
         )
 

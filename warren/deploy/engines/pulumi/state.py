@@ -85,7 +85,7 @@ def plain_pulumi_instructions(project: Project, backend: Backend) -> list[str]:
         *(f"  export {key}={shlex.quote(value)}" for key, value in sorted(backend.env.items())),
         f"  {suggest_command(f'pulumi preview --stack {shlex.quote(project.stack)}')}",
     ]
-    if salt and "encryptionsalt" not in _read_yaml_mapping(project.directory / name):
+    if salt and "encryptionsalt" not in _read_yaml_mapping(project.stack_file):
         lines += [
             f"To keep pulumi from reformatting {name}, add this line to it:",
             f"  encryptionsalt: {salt}",
@@ -138,7 +138,7 @@ def write_settings_copy(project: Project, base: Path | None = None) -> Path:
     stub = {key: main[key] for key in ("name", "description", "backend") if key in main}
     (directory / "Pulumi.yaml").write_text(format_yaml({**stub, "runtime": "python"}))
     name = f"Pulumi.{project.stack}.yaml"
-    given = _read_yaml_mapping(project.directory / name)
+    given = _read_yaml_mapping(project.stack_file)
     copy = directory / name
     if not any(key in given for key in _SECRETS_KEYS) and copy.exists():
         given |= {
