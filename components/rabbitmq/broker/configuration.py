@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from warren.components.rabbitmq.broker import client_ca
-from warren.components.rabbitmq.broker.memory import memory_for_rabbitmq
 from warren.components.rabbitmq.broker.names import (
     AMQPS_PORT,
     CONFIG_DIRECTORY,
@@ -32,6 +31,7 @@ from warren.components.settings.models.broker.broker import (
     enabled_protocols,
 )
 from warren.components.settings.models.broker.configuration import Configuration
+from warren.components.settings.models.broker.resources import memory_for_rabbitmq
 from warren.components.settings.rabbitmq.plugins import MQTT, WEB_MQTT, WEB_STOMP, Protocol
 from warren.components.settings.values import parse_quantity
 

@@ -6,8 +6,8 @@ Up to RabbitMQ 4.2 `raft.wal_max_size_bytes` sets it. 4.3 accepts that key and i
 
 from __future__ import annotations
 
-from warren.components.rabbitmq.broker.memory import memory_for_rabbitmq
 from warren.components.settings.models.broker.broker import DEFAULT_WAL_BYTES, Broker
+from warren.components.settings.models.broker.resources import memory_for_rabbitmq
 
 _RAFT_KEY = "raft.wal_max_size_bytes"
 _QUORUM_KEY = "quorum_queue.wal_max_size_bytes"

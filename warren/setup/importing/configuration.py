@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
-from warren.components.settings.models.broker.resources import Resources
 from warren.components.settings.rabbitmq.plugins import DEFAULT_PLUGINS, DEFAULT_PLUGINS_SINCE_4_1
 from warren.components.settings.rabbitmq.releases import load_releases
 from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.errors import WarrenError
 from warren.setup.importing import kubernetes_fields, listeners
+from warren.setup.importing.alarms import convert_alarms
 from warren.setup.importing.default_user import drop_loopback_users, move_default_user
 from warren.setup.importing.erlang_terms import ERLANG_TERMS_ADVICE
 from warren.setup.importing.known_keys import note_replaced_values
@@ -23,6 +23,7 @@ from warren.setup.importing.logins import (
 )
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.placeholders import PLACEHOLDER_REASON, is_placeholder
+from warren.setup.importing.sizes import to_quantity
 from warren.setup.importing.source import ImportSource
 
 _LINE = re.compile(r"\s*+([A-Za-z0-9_.$-]++)\s*+=\s*+('[^']*+'|[^#]*+)\s*+(?:#.*)?$")
@@ -128,8 +129,6 @@ _NO_ANONYMOUS_LOGIN = (
 )
 """Values that are kept although their keys are in `_LEFT_OUT_REASONS`."""
 
-_SIZE = re.compile(r"([0-9]+)\s*([kmgt]?)(i?)b?", re.IGNORECASE)
-
 
 _QUERY_BLOCK = re.compile(r"(?ms)^([ \t]*auth_ldap[.]queries[.]\w+[ \t]*=)[ \t]*'''(.*?)'''")
 _STRING_OR_SPACE = re.compile(r'("(?:\\.|[^"\\])*")|(?:\s|%.*)+')
@@ -185,13 +184,14 @@ def convert_rabbitmq_conf(source: ImportSource, notes: Notes) -> dict[str, Any]:
         notes.add_change(("broker", "client_ca"), "in place of ssl_options.cacertfile")
         if "client_ca" not in broker:
             kubernetes_fields.convert_client_ca("client-ca", broker, notes)
-    _replace_obsolete_keys(keys, broker, notes)
+    _replace_obsolete_keys(keys, notes)
+    convert_alarms(keys, broker, notes, is_of_operator=source.is_of_operator)
     if logins := convert_authentication(keys, notes):
         broker["authentication"] = logins
     for key, text in keys.items():
         if key in TYPED_SETTINGS:
             name = TYPED_SETTINGS[key]
-            value = _to_quantity(text) if name == "disk_free_limit" else _parse_value(text)
+            value = to_quantity(text) if name == "disk_free_limit" else _parse_value(text)
             note_replaced_values(settings, {name: value}, "broker.configuration.", notes)
             settings[name] = value
             continue
@@ -256,7 +256,7 @@ def _usable_keys(source: ImportSource, notes: Notes) -> dict[str, str]:
     return keys
 
 
-def _replace_obsolete_keys(keys: dict[str, str], broker: Mapping[str, Any], notes: Notes) -> None:
+def _replace_obsolete_keys(keys: dict[str, str], notes: Notes) -> None:
     """Replaces keys by others with the same effect, and removes those that say what warren sets anyway."""
     for key, text in (
         ("log.console", "true"),
@@ -269,30 +269,12 @@ def _replace_obsolete_keys(keys: dict[str, str], broker: Mapping[str, Any], note
     ):
         if keys.get(key) == text:
             del keys[key]
-    memory = parse_quantity_or_zero(
-        broker.get("resources", {}).get("memory")
-    ) or parse_quantity_or_zero(Resources().memory)
-    replacements: Mapping[str, tuple[str, Callable[[float], str]]] = {
-        "disk_free_limit.relative": (
-            "disk_free_limit.absolute",
-            lambda n: f"{n * memory / 2**20:.0f}MiB",
-        ),
-        "vm_memory_high_watermark.absolute": (
-            "vm_memory_high_watermark.relative",
-            lambda n: str(round(n / memory, 2)),
-        ),
-        "mqtt.subscription_ttl": (
-            "mqtt.max_session_expiry_interval_seconds",
-            lambda n: f"{n / 1000:.0f}",
-        ),
-    }
-    for old, (new, converted) in replacements.items():
-        if new not in keys and (number := parse_quantity_or_zero(_to_quantity(keys.get(old, "")))):
-            keys[new] = converted(number)
-            place = (TYPED_SETTINGS[new],) if new in TYPED_SETTINGS else ("additional", new)
-            notes.add_change(
-                ("broker", "configuration", *place), f"in place of {old} = {keys.pop(old)}"
-            )
+    old, new = "mqtt.subscription_ttl", "mqtt.max_session_expiry_interval_seconds"
+    if new not in keys and (milliseconds := parse_quantity_or_zero(keys.get(old, ""))):
+        keys[new] = f"{milliseconds / 1000:.0f}"
+        notes.add_change(
+            ("broker", "configuration", "additional", new), f"in place of {old} = {keys.pop(old)}"
+        )
 
 
 def _quote_login_value(key: str, text: str) -> str:
@@ -311,12 +293,3 @@ def _parse_value(text: str) -> Any:
         if str(value) == text:
             return value
     return text
-
-
-def _to_quantity(text: str) -> str:
-    """Converts a size of rabbitmq.conf to a Kubernetes quantity: 1GB is 1G, 512MiB is 512Mi."""
-    match = _SIZE.fullmatch(text.strip())
-    if match is None:
-        return text
-    unit = match[2].upper().replace("K", "k") if not match[3] else match[2].upper()
-    return f"{match[1]}{unit}{'i' if match[3] and unit else ''}"

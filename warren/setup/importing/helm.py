@@ -128,6 +128,8 @@ _STORAGE_CLASS_PATHS = (
 )
 """The first one that has a value counts."""
 
+_NO_CLASS = "-"
+
 USERNAME = "user"
 """The default user of Bitnami's chart."""
 
@@ -227,10 +229,14 @@ def _convert_storage(values: JsonObject, source: ImportSource, notes: Notes) -> 
         for path in _STORAGE_CLASS_PATHS
         if (name := value_at(values, *path.split(".")))
     }
-    source.storage_class = next(iter(classes.values()), source.storage_class)
+    first = next(iter(classes.values()), source.storage_class)
+    source.storage_class = "" if first == _NO_CLASS else first
     for path, name in classes.items():
-        if name != source.storage_class:
-            notes.add_omission(path, f"the storage class is {source.storage_class}")
+        if first == _NO_CLASS:
+            text = "'-' means no storage class; the brokers' volumes get the cluster's default one"
+            notes.add_omission(path, text)
+        elif name != first:
+            notes.add_omission(path, f"the storage class is {first}")
 
 
 def _convert_memory_watermark(watermark: JsonObject, source: ImportSource, notes: Notes) -> None:

@@ -90,7 +90,7 @@ def _path_sort_key(loc: Loc) -> list[tuple[int, str]]:
 def _is_imported(loc: Loc) -> bool:
     """Returns whether a value is from the files, and not from the command's options."""
     if loc[:1] == ("regions",):
-        return loc[2:3] == ("management",) or _is_regional_annotation(loc)
+        return loc[2:3] in (("management",), ("storage_class",)) or _is_regional_annotation(loc)
     return bool(loc) and loc[0] in _IMPORTED_SECTIONS and loc[1:2] not in (("image",), ("version",))
 
 

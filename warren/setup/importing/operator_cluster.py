@@ -34,6 +34,7 @@ def convert_cluster(
     cluster: JsonObject, file: str, manifests: Manifests, source: ImportSource, notes: Notes
 ) -> None:
     """Adds a RabbitmqCluster to `source`; `file` is its file's name in errors."""
+    source.is_of_operator = True
     metadata = mapping_at(cluster, "metadata")
     spec = drop_placeholders(
         cluster.get("spec") or {}, ("additionalConfig", "override", "affinity"), notes

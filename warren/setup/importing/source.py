@@ -47,6 +47,7 @@ class ImportSource:
         has_export: whether a whole definitions document was read.
         has_cluster_user: whether a RabbitmqCluster names its default user, which exists beside the users of
             the topology operator.
+        is_of_operator: whether a RabbitmqCluster was read.
     """
 
     definitions: dict[str, Any] = field(default_factory=dict[str, Any])
@@ -62,6 +63,7 @@ class ImportSource:
     directories: list[Path] = field(default_factory=list[Path])
     has_export: bool = False
     has_cluster_user: bool = False
+    is_of_operator: bool = False
 
     @property
     def version(self) -> str:

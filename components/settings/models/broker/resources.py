@@ -10,6 +10,8 @@ from warren.components.settings.models.broker.pods import Pods
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import Bytes, Cores, parse_quantity
 
+MAX_MEMORY_HEADROOM = 2 * 2**30
+
 
 class Resources(Model):
     """CPU and memory of one broker pod (Kubernetes quantities).
@@ -28,6 +30,16 @@ class Resources(Model):
         default="4Gi",
         description="Memory request and limit. They are equal, so that the broker knows how much it has.",
     )
+
+
+def memory_for_rabbitmq(memory: str) -> int:
+    """Returns the bytes that RabbitMQ may use: the pod's memory less a fifth, but less 2 GiB at most.
+
+    The Erlang VM releases memory late, and the page cache counts too, so without this headroom a broker would
+    be killed before its memory alarm triggers (the RabbitMQ Cluster Operator keeps the same headroom).
+    """
+    total = int(parse_quantity(memory))
+    return total - min(total // 5, MAX_MEMORY_HEADROOM)
 
 
 def validate_resources(resources: Resources, pods: Pods) -> Iterator[Finding]:

@@ -102,7 +102,7 @@ def test_rabbitmq_conf_keys_are_converted_to_their_settings():
         **ROUTED,
     )
     conf, logins = settings.broker.configuration, settings.broker.authentication
-    assert (conf.disk_free_limit, conf.vm_memory_high_watermark) == ("6144Mi", 0.5)
+    assert (conf.disk_free_limit, conf.vm_memory_high_watermark) == ("6144Mi", 0.625)
     assert conf.additional["mqtt.max_session_expiry_interval_seconds"] == 60
     assert (logins.backends, logins.servers, logins.ports) == (["http"], ["192.0.2.1/32"], [443])
     assert settings.topology.users["app"].permissions["/"].read == "^a"

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.unit.warren.setup.importing.brought_files import Import
+from tests.unit.warren.setup.importing.brought_files import VALUES, Import
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.rules.warnings import list_warnings
 
@@ -50,3 +50,17 @@ def test_each_size_that_the_error_for_no_storage_advises_is_accepted():
     for size in re.findall(r"\d+[MG]i", str(refusal.value)):
         values["broker"]["storage"] = size
         parse(values, "dev")
+
+
+@pytest.mark.parametrize(
+    ("values", "key"),
+    [
+        ({"persistence": {"enabled": False, "storageClass": "-"}}, "persistence.storageClass"),
+        ({"global": {"storageClass": "-"}}, "global.storageClass"),
+        ({"persistence": {"storageClass": "Fast SSD"}}, "regions.east.storage_class"),
+    ],
+)
+def test_what_names_no_storage_class_is_left_out(write, values, key):
+    found = Import(write(VALUES | values))
+    assert "storage_class" not in found.values["regions"]["east"]
+    assert key in found.left_out
