@@ -1863,7 +1863,7 @@ class RemoteWriteArgs(TypedDict, total=False):
 
     namespace: str | None
     """The server's namespace, if it runs in the region's Kubernetes cluster: network policies then allow
-    connections to the pods there, on the URL's port. Default: `None`."""
+    connections to the pods there. Default: `None`."""
 
 
 class VhostShovelArgs(TypedDict, total=False):

@@ -18,8 +18,8 @@ from warren.components.shared.kubernetes.network_rules import (
     METADATA_SERVICE,
     Egress,
     allow_to,
+    allow_to_namespace,
     select_ip_blocks,
-    select_namespace,
     select_ports,
 )
 from warren.components.shared.pending import Pending
@@ -99,8 +99,7 @@ def _build_access(repository: Repository) -> StorageAccess:
         for block, port in repository.token_services
     ]
     if repository.namespace is not None:
-        pods = [select_namespace(repository.namespace)]
-        egress.append(allow_to(pods, select_ports(repository.port)))
+        egress.append(allow_to_namespace(repository.namespace))
     return StorageAccess(
         repository.environment,
         repository.annotations,

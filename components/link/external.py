@@ -115,7 +115,9 @@ class ExternalLink:
     ) -> list[pulumi.Resource]:
         """Creates the network rule and the certificates' files."""
         rule = apply_inputs(allow_to_external, settings)
-        resources = allow_link_egress(name, self.owner, cluster, rule, parent)
+        resources = allow_link_egress(
+            name, self.owner, cluster, rule, parent, self.broker.settings.namespace
+        )
         given = {
             external_ca_file(self.key): as_input(self.broker.settings.ca),
             external_client_file(self.key): self.broker.client_certificate,

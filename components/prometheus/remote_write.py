@@ -18,8 +18,8 @@ from warren.components.shared.kubernetes.network_rules import (
     METADATA_SERVICE,
     Egress,
     allow_to,
+    allow_to_namespace,
     select_ip_blocks,
-    select_namespace,
     select_ports,
 )
 
@@ -121,4 +121,4 @@ def list_egress_rules(servers: Sequence[RemoteWrite]) -> Iterator[Egress]:
         yield allow_to(select_ip_blocks([POD_IDENTITY_AGENT]), select_ports(80))
     for server in servers:
         if server.namespace is not None:
-            yield allow_to([select_namespace(server.namespace)], select_ports(server.port))
+            yield allow_to_namespace(server.namespace)

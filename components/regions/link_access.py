@@ -18,7 +18,7 @@ from warren.components.shared.kubernetes import (
     create_network_policy,
     encode_secret_data,
 )
-from warren.components.shared.kubernetes.network_rules import Egress
+from warren.components.shared.kubernetes.network_rules import Egress, allow_to_namespace
 from warren.components.shared.kubernetes.uid import read_uid
 from warren.components.state.deployed import get_known_state
 from warren.components.state.resources import ResourceKey
@@ -70,7 +70,9 @@ def allow_link_egress(
     cluster: RegionResources,
     rule: pulumi.Input[Egress],
     parent: pulumi.Resource,
+    namespace: str | None = None,
 ) -> list[pulumi.Resource]:
+    """`namespace` is that of the other end, if it runs in the same Kubernetes cluster."""
     if not cluster.facts.broker.network_policies:
         return []
     policy = NetworkPolicyArgs(
@@ -78,6 +80,6 @@ def allow_link_egress(
         cluster.context.namespace,
         BROKER.labels(cluster.context, cluster.region),
         meta.v1.LabelSelectorArgs(match_labels=BROKER.selector()),
-        egress=[rule],
+        egress=[rule] if namespace is None else [rule, allow_to_namespace(namespace)],
     )
     return [create_network_policy(name, policy, cluster.as_reference.build_options(parent))]

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pulumi
 
 from warren.components.clouds.existing.given import GivenCluster
+from warren.components.guards.rendering import refuse_rendered_address
 from warren.components.hold.outputs import read_held_outputs
 from warren.components.rabbitmq.cluster_reference import (
     ClusterFacts,
@@ -37,6 +38,10 @@ def offer_region(region: RegionResources, client: ClientOutputs[pulumi.Input[str
     candidates = settings.dr.candidates if kind == "replicated" else ()
     region.facts = ClusterFacts(region.context, region.region, kind, spec.broker, candidates)
     region.as_reference = _build_handle(region, spec, client)
+    if spec.broker.service.type == "LoadBalancer" and spec.advertise is None:
+        names = region.broker.names
+        own = names.qualify_service(names.load_balancer_service)
+        refuse_rendered_address(region.region, region.cloud.provider, region.broker.host, own)
     prefix = region.context.prefix
     get_declarations().clusters[prefix + region.region] = DeclaredCluster(
         region=region.region,

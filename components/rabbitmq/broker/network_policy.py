@@ -28,6 +28,7 @@ from warren.components.shared.kubernetes.network_rules import (
     allow_from,
     allow_kubernetes_api,
     allow_to,
+    allow_to_namespace,
     select_ip_blocks,
     select_namespace,
     select_namespaces,
@@ -181,6 +182,7 @@ def _build_broker_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
             )
         )
     egress += map(allow_to_external, args.external)
+    egress += [allow_to_namespace(one.namespace) for one in args.external if one.namespace]
     if args.kubernetes_api:
         egress.append(allow_kubernetes_api())
     return NetworkPolicyArgs(
@@ -232,8 +234,8 @@ def _build_solver_policies(args: NetworkPoliciesArgs) -> list[NetworkPolicyArgs]
 
 
 def allow_to_external(cluster: External) -> Egress:
-    inside = [] if cluster.namespace is None else [select_namespace(cluster.namespace)]
-    peers = [*select_ip_blocks(cluster.egress_ranges, without=[METADATA_SERVICE]), *inside]
+    """Allows connections to an external cluster's addresses. Its `namespace` needs a rule of its own."""
+    peers = select_ip_blocks(cluster.egress_ranges, without=[METADATA_SERVICE])
     return allow_to(peers, select_ports(*cluster.ports))
 
 

@@ -106,7 +106,7 @@ class RemoteWrite(Model):
     namespace: Label | None = Field(
         default=None,
         description="The server's namespace, if it runs in the region's Kubernetes cluster: network policies "
-        "then allow connections to the pods there, on the URL's port.",
+        "then allow connections to the pods there.",
     )
 
     def find_errors(self) -> Iterator[Finding]:

@@ -49,6 +49,17 @@ def is_official_image(image: str) -> bool:
     return repository == "rabbitmq" or repository.endswith("library/rabbitmq")
 
 
+BITNAMI_IMAGE_ADVICE = (
+    "Bitnami's image can't run here: it has an entrypoint of its own, and keeps its configuration and data "
+    "in other directories; remove the key, or write a copy of RabbitMQ's official image, or one built from it"
+)
+
+
+def is_bitnami_image(image: str) -> bool:
+    """Returns whether it is Bitnami's RabbitMQ, or a registry's copy under that name."""
+    return re.search(r"(^|/)bitnami(legacy|secure)?/rabbitmq($|[:@])", image) is not None
+
+
 def parse_image_series(image: str) -> str | None:
     """Returns RabbitMQ's release series from the image's tag, or None."""
     match = IMAGE.fullmatch(image)

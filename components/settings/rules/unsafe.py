@@ -1,5 +1,5 @@
 """Declarations that would lose, misroute or leak messages, and whose meaning is not clear; and those
-that RabbitMQ no longer accepts.
+that can't work.
 
 They are no errors of the settings: a deployed stack may have them, and commands and failovers have to read
 that stack. `guards/unsafe.py` refuses them in every other update.
@@ -24,6 +24,7 @@ from warren.components.settings.rules.rights import (
     find_restricted_administrators,
     find_unnamed_vhosts,
 )
+from warren.components.settings.rules.unusable import find_unusable_settings
 from warren.components.settings.validation.model import Finding
 
 _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
@@ -36,6 +37,7 @@ _RULES: tuple[Callable[[Settings], Iterable[Finding]], ...] = (
     find_unsaved_messages,
     find_unsafe_exclusions,
     find_refused_by_patch_releases,
+    find_unusable_settings,
 )
 
 _TOPOLOGY_RULES: tuple[Callable[[Topology], Iterable[Finding]], ...] = (

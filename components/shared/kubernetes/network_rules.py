@@ -100,6 +100,14 @@ def allow_to(peers: Sequence[Peers], allowed: list[Port]) -> Egress:
     return Egress(to=_join_peers(peers), ports=_require_non_empty(allowed))
 
 
+def allow_to_namespace(name: str) -> Egress:
+    """Allows connections to a server in a namespace, on all ports.
+
+    A policy sees the port of the pod, and a URL has that of the Service, such as 443 in front of 9000.
+    """
+    return Egress(to=[select_namespace(name)])
+
+
 def _join_peers(peers: Sequence[Peers]) -> pulumi.Input[Sequence[Peer]]:
     known = [peer for peer in peers if isinstance(peer, Peer)]
     if len(known) == len(peers):

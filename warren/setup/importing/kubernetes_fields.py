@@ -50,7 +50,8 @@ VARIABLE_KEYS: KnownKeys = {
 }
 
 SHARED_REASONS = {
-    "image": "brokers run RabbitMQ's official image; for another one write broker.image",
+    "image": "brokers run RabbitMQ's official image, and Bitnami's can't run here. For a copy of the "
+    "official image, or one built from it, write broker.image",
     "livenessProbe": "write broker.liveness_probe",
     "terminationGracePeriodSeconds": "write broker.drain_timeout",
     "updateStrategy": "write broker.update_strategy",

@@ -6,10 +6,8 @@ import re
 from typing import Any
 
 from warren.components.settings.models.broker.service import OWN_PORTS
+from warren.components.settings.rules.unusable import METRICS_ACCESS, PLAINTEXT_PORTS, POD_ADDRESS
 from warren.setup.importing.notes import Notes
-
-_PLAINTEXT_PORTS = ("5672", "9419", "15672", "15692")
-"""The ports of AMQP, Bitnami's metrics, the management API and RabbitMQ's metrics, without TLS."""
 
 _CLOSED_PORTS = {
     str(
@@ -19,8 +17,6 @@ _CLOSED_PORTS = {
     str(OWN_PORTS["metrics"]): 'the agent\'s namespace has the label warren/metrics: "true"',
 }
 """What opens each port to a monitoring agent."""
-
-_POD_ADDRESS = re.compile(r"(?:%%host%%|\$\{data\.host\}|localhost|127\.0\.0\.1|^):(\d{1,5})\b")
 
 _SCRAPE_KEY_SUFFIX = re.compile(
     r"(?<=[./])(instances|check_names|init_configs|scrape|port|path|scheme|hosts|module|metricsets|period)$"
@@ -42,13 +38,12 @@ def drop_unserved_targets(given: Any, path: str, notes: Notes) -> Any:
         if port := ports.get(_SCRAPE_KEY_SUFFIX.sub("", key)):
             notes.add_omission(
                 f"{path}: {key}",
-                f"brokers do not serve port {port}. Metrics are on port {OWN_PORTS['metrics']}, by TLS, for "
-                'namespaces with the label warren/metrics: "true"; see also warren:monitoring in '
+                f"brokers do not serve port {port}. {METRICS_ACCESS}; see also warren:monitoring in "
                 "docs/monitoring.md",
             )
         else:
             remaining[key] = value
-            for port in sorted(_CLOSED_PORTS.keys() & _POD_ADDRESS.findall(str(value))):
+            for port in sorted(_CLOSED_PORTS.keys() & POD_ADDRESS.findall(str(value))):
                 notes.add_change(
                     (
                         "broker",
@@ -63,8 +58,8 @@ def drop_unserved_targets(given: Any, path: str, notes: Notes) -> Any:
 
 
 def _find_unserved_port(key: str, value: str) -> str | None:
-    if key.lower().endswith(("port", "portnumber")) and value in _PLAINTEXT_PORTS:
+    if key.lower().endswith(("port", "portnumber")) and value in PLAINTEXT_PORTS:
         return value
     return next(
-        (port for port in _POD_ADDRESS.findall(value) if int(port) not in OWN_PORTS.values()), None
+        (port for port in POD_ADDRESS.findall(value) if int(port) not in OWN_PORTS.values()), None
     )

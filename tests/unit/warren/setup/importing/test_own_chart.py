@@ -35,3 +35,8 @@ def test_an_unknown_chart_without_an_image_gets_no_invented_user():
     assert "neither Bitnami's nor CloudPirates'" in found.report
     assert "the chart ignores it" not in found.report
     assert "definitions" in found.left_out
+
+
+def test_bitnamis_image_is_not_advised(write):
+    found = Import(write({"image": {"repository": "bitnamilegacy/rabbitmq"}}))
+    assert "Bitnami's can't run here" in found.left_out["image"]
