@@ -2050,11 +2050,12 @@ class UserArgs(TypedDict, total=False):
     """Topic permissions by vhost and topic exchange; no restriction for exchanges that are not listed.
     Default: empty."""
 
-    password: Literal["generated", "given", "hashed"]
+    password: Literal["generated", "given", "hashed", "none"]
     """generated: warren creates the password. given: it is in the stack's secret `warren:password-<user>`
     (pulumi config set --secret), with %3A for a colon in the name and %25 for a percent sign. hashed:
     `warren:password-hash-<user>` has its `password_hash` from a definitions export, and warren does not
-    know the password. Default: `"generated"`."""
+    know the password. none: it logs in only by a certificate of `broker.client_ca`, or by a server of
+    `broker.authentication`. Default: `"generated"`."""
 
     tags: Sequence[str]
     """Tags in addition to the one that the role gives, such as `management`, `policymaker` or `monitoring`
@@ -2083,11 +2084,12 @@ class VhostUserArgs(TypedDict, total=False):
     """Vhosts of a producer, consumer, service or framework; required if the stack has several. A
     monitoring user has all by default. Default: `None`."""
 
-    password: Literal["generated", "given", "hashed"]
+    password: Literal["generated", "given", "hashed", "none"]
     """generated: warren creates the password. given: it is in the stack's secret `warren:password-<user>`
     (pulumi config set --secret), with %3A for a colon in the name and %25 for a percent sign. hashed:
     `warren:password-hash-<user>` has its `password_hash` from a definitions export, and warren does not
-    know the password. Default: `"generated"`."""
+    know the password. none: it logs in only by a certificate of `broker.client_ca`, or by a server of
+    `broker.authentication`. Default: `"generated"`."""
 
     tags: Sequence[str]
     """Tags in addition to the one that the role gives, such as `management`, `policymaker` or `monitoring`

@@ -181,7 +181,7 @@ def _list_needed_secrets(settings: Settings) -> dict[str, dict[str, str]]:
         "passwords": {
             name: f"topology.users.{name}.password is '{user.password}'"
             for name, user in settings.topology.users.items()
-            if user.password != "generated"  # noqa: S105
+            if user.needs_secret
         },
         "receivers": dict.fromkeys(settings.monitoring.secrets, "this receiver needs a secret"),
         "logins": dict.fromkeys(settings.login_secrets, "broker.authentication.secrets lists it"),

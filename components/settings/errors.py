@@ -63,12 +63,15 @@ def escape_control_characters(text: str) -> str:
 
 
 def translate_validation_error(
-    error: ValidationError, model: type[Model] = Settings
+    error: ValidationError, values: Any, model: type[Model] = Settings
 ) -> list[Finding]:
-    """Translates pydantic's errors of a model into findings that say what to write."""
+    """Translates pydantic's errors of a model's values into findings that say what to write."""
     return [
         # "[key]" is pydantic's mark for the key of a mapping.
-        (tuple(part for part in item["loc"] if part != "[key]"), _translate_error(item, model))
+        (
+            tuple(part for part in item["loc"] if part != "[key]"),
+            _translate_error(item, values, model),
+        )
         for item in error.errors()
         if item["type"] != "default_factory_not_called"  # it only follows from another key's error
     ]
@@ -82,14 +85,18 @@ _KEYS_OF_COPIES: Mapping[Loc, str] = {
 """The remedies of keys for which the most similar key would be a wrong advice."""
 
 
-def _describe_unknown_key(loc: Loc, model: type[Model]) -> str:
+def _describe_unknown_key(loc: Loc, values: Any, model: type[Model]) -> str:
     if remedy := _KEYS_OF_COPIES.get(loc[-2:]):
         return f"standby copies are gone; {remedy}"
-    meant = suggest_similar(str(loc[-1]), list_valid_keys(model, loc[:-1]))
-    return f"unknown key{meant or ';'} see docs/configuration.md for all keys"
+    key = str(loc[-1])
+    meant = suggest_similar(key, set(list_valid_keys(model, loc[:-1], values)) - {key})
+    fault = "unknown key"
+    if key in list_valid_keys(model, loc[:-1]):
+        fault += f" for this {'kind of link' if loc[0] == 'links' else 'cloud'}"
+    return f"{fault}{meant or ';'} see docs/configuration.md for all keys"
 
 
-def _translate_error(error: Mapping[str, Any], model: type[Model]) -> str:
+def _translate_error(error: Mapping[str, Any], values: Any, model: type[Model]) -> str:
     kind, given, loc, context = error["type"], error["input"], error["loc"], error.get("ctx", {})
     if kind != "extra_forbidden" and (advice := _describe_output(given, kind)):
         return advice
@@ -97,7 +104,7 @@ def _translate_error(error: Mapping[str, Any], model: type[Model]) -> str:
         # A message may contain the value.
         return "invalid value; it is not shown, since it may be a secret"
     if kind == "extra_forbidden":
-        return _describe_unknown_key(loc, model)
+        return _describe_unknown_key(loc, values, model)
     if kind.startswith(("int_", "float_")) and given in ("true", "false"):
         return f"should be a number; YAML reads an unquoted yes, no, on or off as {given}"
     if kind in ("too_short", "too_long"):

@@ -122,7 +122,7 @@ def given_passwords(users: Mapping[str, User]) -> dict[str, pulumi.Output[str]]:
     keys = {
         f"{HASH_KEY_PREFIX if name in hashed else ''}{name}": name
         for name, user in users.items()
-        if user.password != "generated"  # noqa: S105
+        if user.needs_secret
     }
     required: dict[str, Finding] = {
         key: (("topology", "users", name, "password"), f"is '{users[name].password}'")

@@ -149,7 +149,7 @@ def build_definitions(
             *(
                 {
                     "name": name,
-                    **_password_fields(name, passwords, hashes or {}),
+                    **_password_fields(name, user, passwords, hashes or {}),
                     "tags": _list_tags(user),
                     "limits": _user_limits(user, topology),
                 }
@@ -229,9 +229,11 @@ def _list_tags(user: User) -> list[str]:
 
 
 def _password_fields(
-    name: str, passwords: Mapping[str, str], hashes: Mapping[str, str]
+    name: str, user: User, passwords: Mapping[str, str], hashes: Mapping[str, str]
 ) -> Definition:
-    if name in hashes:
+    if user.password == "none":  # noqa: S105
+        hashed, hashing_algorithm = "", ALGORITHM
+    elif name in hashes:
         hashed, hashing_algorithm = hashes[name], detect_hash_algorithm(name, hashes[name])
     else:
         hashed, hashing_algorithm = hash_password(name, passwords[name]), ALGORITHM

@@ -53,7 +53,8 @@ class Users(pulumi.ComponentResource):
     Attributes:
         roles: the users with their roles, by name.
         shared: passwords of application users, by name; secret. Without those of `hashes`.
-        hashes: password hashes of users whose password only the applications know, by name; secret.
+        hashes: password hashes of users whose password only the applications know, by name; secret. Empty
+            for a user without a password.
         operators: passwords of administrators and monitoring, by region and name; secret.
         boot_definitions: RabbitMQ definitions with the administrator, by region; secret.
 
@@ -70,7 +71,7 @@ class Users(pulumi.ComponentResource):
     def __init__(
         self, name: str, args: UsersArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        given = {name for name, user in args.declared.items() if user.password != "generated"}  # noqa: S105
+        given = {name for name, user in args.declared.items() if user.needs_secret}
         if missing := sorted(given - set(args.given)):
             raise ValueError(
                 f"topology.users.{missing[0]}.password: is '{args.declared[missing[0]].password}', but "
@@ -86,12 +87,12 @@ class Users(pulumi.ComponentResource):
                 f"{name}-{object_name(user)}", args.generations.get(user, 1)
             )
             for user, role in self.roles.items()
-            if not role.is_operator and role.password != "hashed"  # noqa: S105
+            if not role.is_operator and role.password in ("generated", "given")
         }
         self.hashes = {
-            user: pulumi.Output.secret(args.given[user])
+            user: pulumi.Output.secret(args.given[user] if role.needs_secret else "")
             for user, role in self.roles.items()
-            if role.password == "hashed"  # noqa: S105
+            if role.password in ("hashed", "none")
         }
         self.operators = {
             region: {

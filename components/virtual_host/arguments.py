@@ -115,11 +115,11 @@ def validate_users(
     needed = {
         key: f"users.{key}.password is '{user.password}'"
         for key, user in users.items()
-        if user.password != "generated"  # noqa: S105
+        if user.needs_secret
     }
     yield from validate_secret_names("passwords", passwords, needed)
     for key, user in users.items():
-        if elsewhere and key not in needed:
+        if elsewhere and user.password == "generated":  # noqa: S105
             yield (
                 ("passwords", key),
                 f"missing; the stack of {elsewhere[0]} would generate another password, and the "

@@ -94,8 +94,7 @@ def render_rabbitmq_conf(
             continue
         if key in keys:
             raise ValueError(
-                f"broker.configuration.additional: warren sets '{key}' (to {keys[key]}); use the "
-                "typed setting, or remove the key"
+                f"broker.configuration.additional: warren sets '{key}' (to {keys[key]}); remove the key"
             )
         keys.pop(_OLDER_NAMES.get(key, ""), None)
         keys[key] = _format_value(value)

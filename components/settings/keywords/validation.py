@@ -97,7 +97,7 @@ def validate_by_model[SomeModel: Model](model: type[SomeModel]) -> Validate[Some
         try:
             return model.model_validate(values), ()
         except ValidationError as error:
-            return model.model_construct(), translate_validation_error(error, model)
+            return model.model_construct(), translate_validation_error(error, values, model)
 
     return validate
 

@@ -22,6 +22,7 @@ from warren.components.settings.rabbitmq.arguments import POLICY_KEYS, QUEUE_ARG
 from warren.components.settings.validation.model import Finding, chain_findings, prefix_findings
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.settings.values import parse_major_minor
+from warren.components.shared.argument_names import name_key
 
 
 def validate_object_regions(settings: Settings) -> Iterator[Finding]:
@@ -140,6 +141,19 @@ def find_users_named_like_certificates(settings: Settings) -> Iterator[Finding]:
                 ("topology", "users", user),
                 f"this is the name of a region, a server or a host under {domain}, whose certificate could "
                 "log in as this user; write another name",
+            )
+
+
+def find_users_without_login(settings: Settings) -> Iterator[Finding]:
+    """Reports users without a password, if no region knows another way to log in."""
+    brokers = [region.broker for region in settings.regions.values()]
+    can_log_in = any(one.client_ca or one.authentication for one in brokers)
+    for name, user in settings.topology.users.items():
+        if user.password == "none" and not can_log_in:  # noqa: S105
+            yield (
+                ("topology", "users", name, "password"),
+                f"is none, so nothing could log in as this user; write {name_key('broker.client_ca')} for "
+                "clients' certificates, or remove the key",
             )
 
 

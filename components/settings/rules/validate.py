@@ -82,7 +82,7 @@ def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding
         settings = Settings.model_validate(values)
     except ValidationError as error:
         # Of the innermost models with errors. `all_findings` adds those further outside.
-        errors += translate_validation_error(error)
+        errors += translate_validation_error(error, values)
         settings = Settings.model_validate(values, context=PARTIAL)
         errors += report_and_drop_invalid(settings)
     if not errors and (following := imply_primary(settings)) is not settings:
@@ -166,6 +166,7 @@ _RULES: tuple[Rule, ...] = (
     topology.validate_transient_queues,
     topology.find_missing_exchange_plugins,
     topology.find_users_named_like_certificates,
+    topology.find_users_without_login,
     external.validate_shovels_and_upstreams,
     find_late_certificate_alert,
     validate_server_generations,

@@ -20,7 +20,7 @@ _CREDENTIAL_KEYS = re.compile(
 _HARMLESS = {"tls_secret", "ca_secret", "secret_name", "image_pull_secrets"}
 """Keys with such an ending that hold a Secret's name."""
 
-_PASSWORD_SOURCES = {"generated", "given", "hashed"}
+_PASSWORD_SOURCES = {"generated", "given", "hashed", "none"}
 """Values of a user's `password`, which only say where it comes from."""
 
 _CREDENTIAL_VALUES = re.compile(

@@ -51,6 +51,12 @@ class OneOf:
                 model["required"] = sorted({*model.get("required", []), self.key})
         return made
 
+    def list_models(self, value: Any) -> list[type[Model]]:
+        """Returns the model that a value chooses; all if it chooses none."""
+        members = self.members()
+        chosen = value.get(self.key, self.default) if isinstance(value, dict) else None
+        return [model for key, model in members.items() if key == chosen] or [*members.values()]
+
     def _validate(self, value: Any, info: ValidationInfo) -> Model:
         if isinstance(value, Model):
             return value

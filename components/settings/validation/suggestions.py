@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import Annotated, Any, Union, get_args, get_origin
 
 from pydantic import BaseModel
@@ -29,19 +30,22 @@ def describe_undeclared(noun: str, name: str, declared: Iterable[str], scope: st
     )
 
 
-def list_valid_keys(model: type[BaseModel], location: Location) -> list[str]:
+def list_valid_keys(model: type[BaseModel], location: Location, values: Any = None) -> list[str]:
     """Returns the keys of the models that are valid at a location.
 
     Skips the tags of unions that pydantic puts into a location.
+
+    Args:
+        values: what was validated. Without it, the keys are those of all clouds and kinds of links.
     """
     annotations: list[Any] = [model]
     for part in location:
-        inner = [
-            item for annotation in annotations for item in _list_inner_annotations(annotation, part)
-        ]
+        inner = [item for one in annotations for item in _list_inner_annotations(one, part, values)]
+        with suppress(LookupError, TypeError):
+            values = values[part] if inner else values
         # The tag of a union is not a key: stay at the union's models.
         annotations = inner or annotations
-    models = [item for annotation in annotations for item in _list_models(annotation)]
+    models = [item for annotation in annotations for item in _list_models(annotation, values)]
     return sorted({key for item in models for key in _list_field_keys(item)})
 
 
@@ -50,12 +54,12 @@ def _list_field_keys(model: type[BaseModel]) -> Iterator[str]:
         yield field.alias or name
 
 
-def _list_inner_annotations(annotation: Any, part: str | int) -> Iterator[Any]:
-    for model in _list_models(annotation):
+def _list_inner_annotations(annotation: Any, part: str | int, value: Any) -> Iterator[Any]:
+    for model in _list_models(annotation, value):
         for name, field in model.model_fields.items():
             if part in (name, field.alias):
                 yield field.annotation
-    for kind in _unwrap_annotation(annotation):
+    for kind in _unwrap_annotation(annotation, value):
         arguments = get_args(kind)
         if get_origin(kind) is list and isinstance(part, int):
             yield arguments[0]
@@ -63,26 +67,26 @@ def _list_inner_annotations(annotation: Any, part: str | int) -> Iterator[Any]:
             yield arguments[1]
 
 
-def _list_models(annotation: Any) -> Iterator[type[BaseModel]]:
-    for kind in _unwrap_annotation(annotation):
+def _list_models(annotation: Any, value: Any) -> Iterator[type[BaseModel]]:
+    for kind in _unwrap_annotation(annotation, value):
         if isinstance(kind, type) and get_origin(kind) is None and issubclass(kind, BaseModel):
             yield kind
 
 
-def _unwrap_annotation(annotation: Any) -> Iterator[Any]:
+def _unwrap_annotation(annotation: Any, value: Any) -> Iterator[Any]:
     """Yields the types that an annotation allows, without Annotated, unions and None."""
     origin = get_origin(annotation)
     if origin is Annotated:
         kind, *marks = get_args(annotation)
         # Regions and zones have their models in a marker instead of a union.
-        members = [mark.members() for mark in marks if hasattr(mark, "members")]
+        members = [mark.list_models(value) for mark in marks if hasattr(mark, "members")]
         if members:
-            yield from (model for models in members for model in models.values())
+            yield from (model for models in members for model in models)
         else:
-            yield from _unwrap_annotation(kind)
+            yield from _unwrap_annotation(kind, value)
     elif origin is Union:
         for item in get_args(annotation):
-            yield from _unwrap_annotation(item)
+            yield from _unwrap_annotation(item, value)
     else:
         yield annotation
 

@@ -14,6 +14,9 @@ from tests.support.tutorials import sessions
 from tests.support.tutorials.programs import GREETING, run_tutorial
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.links import link_user_name
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.models.topology.users import User
+from warren.components.topology import LinkDefinitions, build_definitions
 
 SETTINGS = {"replicas": 1, "plugins": ["rabbitmq_mqtt"], "client_ca": {"secret_name": "company"}}
 LINK_USER = link_user_name("east.west", 1)
@@ -37,7 +40,8 @@ def lone(tmp_path_factory):
         deploy_configuration(cluster, Broker.model_validate(SETTINGS), authority, "localhost")
         authority.write_certificate(directory / LINK_USER, LINK_USER)
         company = Authority("company")
-        company.write_certificate(directory / "app", "app")
+        for user in ("app", "pump"):
+            company.write_certificate(directory / user, user)
         (directory / "client-ca").mkdir()
         (directory / "client-ca/ca.crt").write_bytes(company.pem)
         cluster.start()
@@ -78,8 +82,7 @@ def test_a_client_logs_in_with_its_password(lone, client):
     assert_password_logs_in(lone, client)
 
 
-@pytest.mark.parametrize("user", ["app", LINK_USER])
-def test_a_certificate_of_either_ca_logs_in(lone, user):
+def connect_by_certificate(lone, user):
     context = build_tls_context(lone)
     stem = lone.broker.directory / user
     context.load_cert_chain(f"{stem}.crt", f"{stem}.key")
@@ -87,8 +90,30 @@ def test_a_certificate_of_either_ca_logs_in(lone, user):
     parameters.port = lone.broker.ports["amqps"]
     parameters.credentials = pika.credentials.ExternalCredentials()
     parameters.ssl_options = pika.SSLOptions(context, "localhost")
-    with pika.BlockingConnection(parameters) as connection:
+    return pika.BlockingConnection(parameters)
+
+
+@pytest.mark.parametrize("user", ["app", LINK_USER])
+def test_a_certificate_of_either_ca_logs_in(lone, user):
+    with connect_by_certificate(lone, user) as connection:
         assert connection.channel().is_open
+
+
+def test_a_user_that_has_lost_its_password_logs_in_only_by_its_certificate(lone):
+    lone.put("users", "pump", password="before", tags="")
+    lone.put("permissions", "/", "pump", configure="^$", write=".*", read=".*")
+    users = {"pump": User(role="service", password="none")}
+    document = build_definitions(Topology(users=users), users, {}, LinkDefinitions())
+    assert lone.request("POST", "definitions", body=document)[0] < 300
+    with connect_by_certificate(lone, "pump") as connection:
+        assert connection.channel().is_open
+    parameters = lone.broker.describe_client()
+    parameters.port = lone.broker.ports["amqps"]
+    parameters.ssl_options = pika.SSLOptions(build_tls_context(lone), "localhost")
+    for password in ("before", ""):
+        parameters.credentials = pika.PlainCredentials("pump", password)
+        with pytest.raises(pika.exceptions.ProbableAuthenticationError):
+            pika.BlockingConnection(parameters)
 
 
 @each_mqtt_version

@@ -38,7 +38,7 @@ def client_document(
     has_password = user in outputs.users
     if secrets and not has_password:
         raise WarrenError(
-            f"Only the application knows the password of user '{user}'; the stack has its hash.",
+            f"Only the application knows the password of user '{user}', if it has one.",
             "Leave out --show-secrets, and add the password yourself. A password that a VirtualHost has "
             "generated is shown where its program's state is at hand.",
             2,

@@ -134,7 +134,7 @@ class Drill:
         client, user = outputs.client, options.place.user
         if client is not None and user in client.vhosts and user not in outputs.users:
             raise WarrenError(
-                f"The probe can't log in as '{user}': the stack only has the hash of its password.",
+                f"The probe can't log in as '{user}': the stack only has the hash of its password, or none.",
                 "Declare a user for the drill only, with the role application (docs/drills.md). "
                 f"For a user of a VirtualHost, set {password_variable(user)}.",
                 2,

@@ -93,8 +93,7 @@ _LEFT_OUT_REASONS: Mapping[str, str] = {
         "has neither. Give those clients a user under topology.users: "
         "docs/rabbitmq.md#mqtt-stomp-and-streams",
     ),
-    "ssl_options.fail_if_no_peer_cert": "clients may also log in with a password alone, as warren's "
-    "commands do",
+    "ssl_options.fail_if_no_peer_cert": kubernetes_fields.OPTIONAL_CERTIFICATES,
     "listeners": "clients connect by TLS, to port 5671: docs/security.md",
     "ssl_options": "warren makes the certificates and sets TLS: docs/security.md",
     "management.listener": "the management UI has TLS: docs/security.md",
@@ -265,6 +264,7 @@ def _replace_obsolete_keys(keys: dict[str, str], notes: Notes) -> None:
         ("definitions.skip_if_unchanged", "true"),
         ("ssl_options.verify", "verify_peer"),
         ("ssl_options.fail_if_no_peer_cert", "false"),
+        ("ssl_options.depth", "2"),
         ("ssl_cert_login_from", "common_name"),
     ):
         if keys.get(key) == text:

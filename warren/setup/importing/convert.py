@@ -31,6 +31,7 @@ from warren.setup.importing import (
     shovel_safety,
     standby,
 )
+from warren.setup.importing.certificate_logins import remove_passwords
 from warren.setup.importing.conversion_cost import describe_conversion_cost
 from warren.setup.importing.invalid_settings import drop_invalid_settings
 from warren.setup.importing.login_restrictions import restrict_logins
@@ -100,6 +101,7 @@ def convert_to_stack(
             break
         obstacles, target, source.clusters = found, _keep_first_region(target), clusters
         del notes.entries[noted:]
+    without_password = remove_passwords(values, source, notes)
     shovel_safety.drop_unused_clusters(values, source.clusters, notes)
     notes.drop_changes_of_omitted()
     final = parse(values, stack)
@@ -126,7 +128,11 @@ def convert_to_stack(
     return ImportedStack(
         values,
         text,
-        {name: secret for name, secret in secrets.items() if name in users},
+        {
+            name: secret
+            for name, secret in secrets.items()
+            if name in users and name not in without_password
+        },
         {key: source.configuration[key] for key in logins},
         _count_objects(values),
         protection,

@@ -332,7 +332,7 @@ def _convert_tls(tls: JsonObject, broker: JsonObject, notes: Notes) -> None:
         ),
         "sslOptionsVerify": "",
         "caCertificate": "put it into a Secret, and write broker.client_ca: docs/applications.md",
-        "failIfNoPeerCert": "clients may also log in with a password alone, as warren's commands do",
+        "failIfNoPeerCert": kubernetes_fields.OPTIONAL_CERTIFICATES,
         **dict.fromkeys(
             ("serverCertificate", "serverKey"),
             "put it into a Secret, and write broker.certificate: docs/applications.md",

@@ -59,6 +59,11 @@ SHARED_REASONS = {
 }
 """Why keys are left out that both charts and the cluster operator have."""
 
+OPTIONAL_CERTIFICATES = (
+    "clients may also log in with a password alone, as warren's commands do. A user with password: none "
+    "needs its certificate: docs/applications.md#client-certificates"
+)
+
 _IMAGE_USER = 999
 """The user of RabbitMQ's official image."""
 

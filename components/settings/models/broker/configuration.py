@@ -109,10 +109,32 @@ _REFUSAL_REASONS = {
     ),
     "runtime_parameters.global.max_value_size": "warren keeps its declarations in global parameters, and "
     "sets this limit to fit them; remove the key",
-    "log.console.level": "warren sets this key; write configuration.log_level instead",
     "log": "warren sets where brokers log: to the console alone, which Kubernetes collects; remove the key",
 }
 """Why some of `OWN_KEYS` are refused."""
+
+_SETTINGS_OF_KEYS = {
+    **{
+        key: f"broker.configuration.{key}"
+        for key in (
+            "channel_max",
+            "collect_statistics_interval",
+            "consumer_timeout",
+            "disk_free_limit",
+            "heartbeat",
+            "max_message_size",
+            "queue_leader_locator",
+            "vm_memory_high_watermark",
+        )
+    },
+    "cluster_partition_handling": "broker.configuration.partition_handling",
+    "log.console.level": "broker.configuration.log_level",
+    "queue_master_locator": "broker.configuration.queue_leader_locator",
+    "total_memory_available_override_value": "broker.resources.memory",
+}
+"""The settings that take the place of some of `OWN_KEYS`."""
+
+_KEYS_OF_CERTIFICATES = ("auth_mechanisms", "ssl_cert_login_from", "ssl_options")
 
 _ALLOWED_SUBKEYS = re.compile(
     r"log\.console\.formatter(\..+)?|log\.(?!console|exchange|file|journald|syslog)\w+\.level"
@@ -193,6 +215,20 @@ class Configuration(Model):
     )
 
 
+def _explain_own_key(own: str) -> str:
+    if own in _KEYS_OF_CERTIFICATES:
+        return (
+            "warren sets TLS, and its commands log in by password. To let an application in only by a "
+            f"certificate with its user's name as the common name, write {name_key('broker.client_ca')}, "
+            "and password: none for that user. Remove the key"
+        )
+    if own in _SETTINGS_OF_KEYS:
+        return f"warren sets this key; write {name_key(_SETTINGS_OF_KEYS[own])} instead"
+    return _REFUSAL_REASONS.get(
+        own, "warren sets this key, and has no setting for it; remove the key"
+    )
+
+
 def _find_key_error(key: str, content: Scalar) -> str | None:
     """Returns why an additional key of rabbitmq.conf is refused, or None."""
     # RabbitMQ's parser strips spaces, so a key with one could bypass the check below.
@@ -202,9 +238,7 @@ def _find_key_error(key: str, content: Scalar) -> str | None:
         )
     own = next((own for own in OWN_KEYS if f"{key.lower()}.".startswith(f"{own}.")), None)
     if own is not None and _ALLOWED_SUBKEYS.fullmatch(key) is None:
-        return _REFUSAL_REASONS.get(
-            own, "warren sets this key; use the typed setting, or remove the key"
-        )
+        return _explain_own_key(own)
     if is_credential(key.rpartition(".")[2], "text") or key.startswith("default_pass"):
         return (
             "rabbitmq.conf is a ConfigMap, which is no place for a secret; remove it, or, for a login, name "

@@ -51,12 +51,13 @@ class User(Model):
         description="Topic permissions by vhost and topic exchange; no restriction for exchanges that are "
         "not listed.",
     )
-    password: Literal["generated", "given", "hashed"] = Field(
+    password: Literal["generated", "given", "hashed", "none"] = Field(
         default="generated",
         description="generated: warren creates the password. given: it is in the stack's secret "
         "`warren:password-<user>` (pulumi config set --secret), with %3A for a colon in the name and %25 "
         "for a percent sign. hashed: `warren:password-hash-<user>` has its `password_hash` from a "
-        "definitions export, and warren does not know the password.",
+        "definitions export, and warren does not know the password. none: it logs in only by a certificate "
+        "of `broker.client_ca`, or by a server of `broker.authentication`.",
     )
     # RabbitMQ takes 32 tags, and the role gives one.
     tags: Annotated[list[Tag], Field(max_length=31)] = Field(
@@ -122,6 +123,11 @@ class User(Model):
         if self.role == "framework" and (self.vhosts is None or vhost in self.vhosts):
             return FRAMEWORK_PERMISSION
         return self.permissions.get(vhost)
+
+    @property
+    def needs_secret(self) -> bool:
+        """Whether its password, or the hash, has to be given to the stack."""
+        return self.password in ("given", "hashed")
 
     @property
     def is_operator(self) -> bool:
@@ -247,8 +253,9 @@ def validate_password_generations(
         elif name in users and users[name].password != "generated":  # noqa: S105
             yield (
                 loc,
-                f"this user has password: {users[name].password}; change the stack's secret, and remove "
-                "this key",
+                f"this user has password: {users[name].password}; "
+                + ("change the stack's secret, and " if users[name].needs_secret else "")
+                + "remove this key",
             )
 
 

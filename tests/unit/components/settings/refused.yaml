@@ -7,6 +7,13 @@ stack:
     - [{replica: 3}, replica, unknown key]
     - [{replicas: x}, replicas, integer]
     - [{configuration: {heartbeat: 1}}, configuration.heartbeat, should be greater than or equal to 5]
+  links/0/name: [[orders, '', unknown key for this kind of link; see]]
+  regions/east/subscription: [[x, '', unknown key for this cloud; see]]
+  regions/east/subscripton: [[x, '', unknown key; see]]
+  broker/configuration:
+    - [{additional: {cluster_name: x}}, additional.cluster_name, has no setting for it]
+    - [{additional: {heartbeat: 9}}, additional.heartbeat, write broker.configuration.heartbeat instead]
+    - [{additional: {ssl_options.fail_if_no_peer_cert: true}}, additional.ssl_options.fail_if_no_peer_cert, 'password: none']
   links/0/to:
     - [mars, '', 'declared: east, west']
     - [east, 'warren:links[0]', write another region for one]
@@ -69,7 +76,7 @@ stack:
     - [{mqtt.prefetc: 1}, mqtt.prefetc, "RabbitMQ 4.3 has no such key, and would not start; did you mean 'mqtt.prefetch'"]
     - [{no.such.key: 1}, no.such.key, would not start; remove it]
     - [{mqtt.subscription_ttl: 86400000}, mqtt.subscription_ttl, 'write mqtt.max_session_expiry_interval_seconds']
-    - [{log.console.level: debug}, log.console.level, write configuration.log_level]
+    - [{log.console.level: debug}, log.console.level, write broker.configuration.log_level]
     - [{log.file: true}, log.file, to the console alone]
     - [{log.syslog.level: info}, log.syslog.level, to the console alone]
     - [{auth_backends.1: http}, auth_backends.1, need RabbitMQ's internal backend first]

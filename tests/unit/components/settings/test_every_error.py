@@ -23,7 +23,7 @@ def by_itself(values: dict[str, Any]) -> list[str]:
     try:
         Settings.model_validate(merge_common_broker(values))
     except ValidationError as error:
-        return format_findings(translate_validation_error(error))
+        return format_findings(translate_validation_error(error, values))
     return []
 
 

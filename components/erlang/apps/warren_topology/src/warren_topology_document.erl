@@ -3,7 +3,7 @@
 
 -export([unpack/1, drop_finished_shovels/2, drop_shovel_items/1, drop_self_deleting/1]).
 -export([list_items/1, list_imported_items/1, section/2, api_path/1, sort_for_deletion/1, can_hold_messages/1,
-         user_names/1, summarize/1]).
+         user_names/1, is_of_link/1, summarize/1]).
 -export([build_item/3, policy_item/3, path_parts/1, item_vhost/1, exact_pattern/1]).
 -export([list_replaced_templates/2, list_ring_bindings/1]).
 
@@ -186,3 +186,9 @@ user_names(Items) ->
 summarize(Document) ->
     lists:join(", ", [io_lib:format("~b ~ts", [length(Objects), Kind])
                       || {Kind, Objects} <- lists:sort(maps:to_list(Document)), Objects =/= []]).
+
+%% Whether a user of a document is that of a link. An application's user may lack a password too.
+-spec is_of_link(object()) -> boolean().
+is_of_link(#{<<"name">> := <<"link", Separator, _/binary>>} = User) when Separator =:= $:; Separator =:= $- ->
+    maps:get(<<"password_hash">>, User, <<>>) =:= <<>>;
+is_of_link(_) -> false.

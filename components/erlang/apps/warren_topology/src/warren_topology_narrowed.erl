@@ -111,7 +111,8 @@ can_connect(_) -> true.
 
 -spec index_hashes([object()]) -> hashes().
 index_hashes(Users) ->
-    #{Name => Hash || #{<<"name">> := Name, <<"password_hash">> := Hash} <- Users, Hash =/= <<>>}.
+    #{Name => Hash || #{<<"name">> := Name, <<"password_hash">> := Hash} = User <- Users,
+                      not warren_topology_document:is_of_link(User)}.
 
 %% A user may also have permissions in the vhosts of other owners.
 -spec list_rotated(client(), hashes()) -> [login()].

@@ -22,13 +22,12 @@ restore_access(Client, Items) ->
       end, Missing).
 
 %% Those of the stale items that stay as long as the vhost: its limits, its policies but for those of links,
-%% and the permissions of the users that the document still has. Links' users, which have no password, lose
-%% theirs.
+%% and the permissions of the users that the document still has. Links' users lose theirs.
 -spec list_dependencies(binary(), [warren_topology_document:item()], warren_topology_document:document()) ->
           [warren_topology_document:item()].
 list_dependencies(Vhost, Stale, Document) ->
     Users = [Name || #{<<"name">> := Name} = User <- warren_topology_document:section(<<"users">>, Document),
-                     maps:get(<<"password_hash">>, User, <<>>) =/= <<>>],
+                     not warren_topology_document:is_of_link(User)],
     [Item || {Kind, _} = Item <- Stale, warren_topology_document:item_vhost(Item) =:= Vhost,
              is_needed(Kind, warren_topology_document:path_parts(Item), Users)].
 

@@ -60,7 +60,8 @@ only_a_new_password_disconnects_its_user_test_() ->
     From44 = #{"/api/users" => [#{name => worker, has_password => true}],
                "/api/definitions" => #{users => give_password(<<"old">>)}},
     [?_assertEqual(Expected, record_users(#{<<"users">> => give_password(Hash)}, [], Live))
-     || Live <- [Until43, From44], {Expected, Hash} <- [{[?WORKER], <<"new">>}, {[], <<"old">>}]].
+     || Live <- [Until43, From44],
+        {Expected, Hash} <- [{[?WORKER], <<"new">>}, {[?WORKER], <<>>}, {[], <<"old">>}]].
 
 the_run_after_a_killed_one_still_knows_of_the_new_password_test() ->
     Document = #{<<"users">> => give_password(<<"new">>)},

@@ -38,6 +38,13 @@ a_vhost_with_messages_keeps_its_users_and_limits_and_no_link_test() ->
     ?assertEqual({["shop/orders.work"], [], []},
                  {names(Broker, queues), names(Broker, exchanges), names(Broker, bindings)}).
 
+a_user_without_a_password_is_kept_unless_it_is_a_links_test() ->
+    Names = [<<"pump">>, <<"link:east.west:1">>, <<"link-shovels">>],
+    Document = #{<<"users">> => [#{<<"name">> => Name, <<"password_hash">> => <<>>} || Name <- Names]},
+    Stale = [{<<"permissions">>, warren_topology_document:api_path(["permissions", ?SHOP, Name])}
+             || Name <- Names],
+    ?assertEqual([hd(Stale)], warren_topology_vhosts:list_dependencies(?SHOP, Stale, Document)).
+
 a_later_run_removes_a_user_and_then_the_emptied_vhost_test() ->
     Broker = broker(50),
     ok = run(Broker, without([])),
