@@ -1,4 +1,4 @@
-"""Holds a program's resources back until it is known that they cause no loss that was not accepted."""
+"""Delays a program's resources until it is known that they cause no loss that was not accepted."""
 
 from __future__ import annotations
 
@@ -132,7 +132,7 @@ def _guard(
     claims.checks.append(guard.passed)
     try:
         yield pulumi.ResourceOptions(
-            transformations=[guard.record_and_hold_resource, transform_object]
+            transformations=[guard.record_and_delay_resource, transform_object]
         )
         with use_wording(Wording(owner.kind if owner else None)):
             guard.check(live_role)

@@ -1,8 +1,15 @@
 """Makes an update restart one region after another.
 
-A region's resources are registered only when the brokers of the region before it are ready. That is no
-dependency in the state: with one, `destroy --target-dependents` of a standby would take the primary along.
-In a switchover, the first region's turn comes when the next primary is ready.
+East is the primary, west its standby, and the user writes a new image. Left alone, Pulumi would update both
+regions at once, and a bad image would stop both. So:
+
+1. While the program runs, `delay_resource` gives each resource that restarts brokers a `depends_on` that is
+   not known yet. The SDK registers no resource before it knows that option.
+2. When the guard has seen all resources, `schedule` finds that both regions change: west first, then east.
+3. West's option resolves at once. East's resolves when west's brokers are ready, or raises if they fail.
+
+The options resolve to empty lists, so the state gets no dependency. With one, `destroy --target-dependents`
+of west would take east along. In a switchover, west's turn comes only when west has passed the checks.
 """
 
 from __future__ import annotations
@@ -70,7 +77,7 @@ def order_restarts(
 
 
 class Rollout:
-    """Holds each region's resources back until it is the region's turn.
+    """Delays each region's resources until it is the region's turn.
 
     Args:
         prefix: what the names of the regions' resources begin with.
@@ -89,7 +96,7 @@ class Rollout:
         self._earlier_jobs: dict[str, str | None] = {}
         self._promoted: str | None = None
 
-    def hold_resource(
+    def delay_resource(
         self, args: pulumi.ResourceTransformationArgs, key: ResourceKey, parent: ResourceKey
     ) -> pulumi.ResourceTransformationResult | None:
         """Returns options that make a resource wait for its region's turn; None if it need not wait."""
@@ -142,7 +149,11 @@ class Rollout:
     async def _select_dependencies(
         self, region: str, declared: Sequence[pulumi.Input[pulumi.Resource]]
     ) -> Sequence[pulumi.Input[pulumi.Resource]]:
-        """Frees a new primary's topology, which has the roles, from restarts that may wait for a broker."""
+        """Returns the dependencies of a topology, without the restart of a region that becomes primary.
+
+        West is promoted while one of its brokers is away. Its restart waits for that broker, and its
+        topology has the new roles: behind the restart, they would never arrive.
+        """
         await self._scheduled
         skipped = self._jobs.get(region) if region == self._promoted else None
         return [resource for resource in declared if resource is not skipped]

@@ -129,7 +129,7 @@ class UpdateCheck:
         self._shared = self._member.shared if self._member else SharedRollout(self.passed)
         self._rollout = self._shared.join(settings, context.prefix)
 
-    def record_and_hold_resource(
+    def record_and_delay_resource(
         self, args: pulumi.ResourceTransformationArgs
     ) -> pulumi.ResourceTransformationResult | None:
         """Records a planned resource, and makes the outermost ones wait for the check."""
@@ -164,7 +164,7 @@ class UpdateCheck:
         is_managed = key in self._deployed and read_placeholder(self._deployed[key]) is None
         if is_managed and is_namespace_or_marker(key.type, args.props):
             return self._keep_in_cluster(args, key) or result
-        return self._rollout.hold_resource(args, key, parent) or result
+        return self._rollout.delay_resource(args, key, parent) or result
 
     def _keep_in_cluster(
         self, args: pulumi.ResourceTransformationArgs, key: ResourceKey

@@ -63,8 +63,12 @@ def is_unsettled(key: ResourceKey, state: DeployedState) -> bool:
 def hold_resource(args: _Args, key: ResourceKey, state: DeployedState) -> _Result:
     """Leaves a deployed resource as it is, and a new one out of this update."""
     registrations = get_registrations()
+    # The program has renamed the component, and only the engine knows this child's former name. To leave the
+    # child out as new would delete the deployed one.
     may_be_deployed = not registrations.renamed.isdisjoint(registrations.types[args.resource])
-    # Without records a removed node pool can't be kept, so its successor has to be created.
+    # The program has replaced west's node pool `a` with `b`. Usually a failover keeps `a`, by registering it
+    # again from the state's records, and leaves `b` out. If the state's export has failed, there are no
+    # records, and Pulumi deletes `a`. Without `b`, west's brokers would then have no nodes.
     is_successor = not state.records and not key.type.startswith("kubernetes:")
     if is_deployed(key, state) or may_be_deployed or is_successor:
         get_held_changes().compare_inputs(key, args.props, args.opts.ignore_changes or ())
@@ -107,7 +111,11 @@ def _ignore_changes(paths: list[str]) -> pulumi.ResourceOptions:
 
 
 def leave_out(args: _Args) -> _Result:
-    """With the option `urn`, the SDK looks an existing resource up, and registers none."""
+    """Keeps a new resource out of this update, although the program has called its constructor.
+
+    With the option `urn`, the SDK looks an existing resource up, and registers none. So the resource looks up
+    the stack, which always exists, and its own outputs stay unknown.
+    """
     unknown = pulumi.Output.from_input(pulumi.UNKNOWN)
     vars(args.resource).update(dict.fromkeys(args.props, unknown))
     project = pulumi.get_project()

@@ -8,7 +8,12 @@ import subprocess
 import sys
 from pathlib import Path
 
+import jsonschema
+import yaml
+
+from scripts import schema
 from tests.support.pages import read_blocks
+from warren.components.settings import parse
 
 ROOT = Path(__file__).parents[3]
 CHANGES = (ROOT / "docs" / "changes.md").read_text("utf-8")
@@ -45,3 +50,11 @@ def plan_stack(directory: Path, stack_file: str) -> str:
 
 def test_the_first_stack_file_plans_with_a_name_for_applications(tmp_path: Path) -> None:
     assert "amqp.rabbit.example.com" in plan_stack(tmp_path, read_blocks("README.md", "yaml")[0])
+
+
+def test_the_stack_file_is_valid_and_replicates_to_a_standby() -> None:
+    stack_file = yaml.safe_load(read_blocks("README.md", "yaml")[0])
+    jsonschema.Draft202012Validator(schema.build_schema()).validate(stack_file)
+    config = {key.removeprefix("warren:"): value for key, value in stack_file["config"].items()}
+    dr = parse(config).dr
+    assert (dr.primary, list(dr.standby), dr.replicates_queues) == ("east", ["west"], True)

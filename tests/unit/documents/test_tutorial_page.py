@@ -1,34 +1,31 @@
-"""The stack files of the tutorial and the README are valid, and the tutorial's output can be recorded."""
+"""The tutorial has the README's program, and its output can be recorded."""
 
 from __future__ import annotations
 
 import re
-from pathlib import Path
 
-import jsonschema
-import pytest
-import yaml
-
-from scripts import schema
-from tests.support.tutorial import MAX_LINES, TAIL_LINES, insert_outputs, read_scripts
-from warren.components.settings import parse
-
-ROOT = Path(__file__).parents[3]
+from tests.support.pages import read_blocks
+from tests.support.tutorial import MAX_LINES, PAGE, TAIL_LINES, insert_outputs, read_scripts
+from warren import testing
 
 
-@pytest.mark.parametrize(
-    ("page", "pattern"),
-    [("README.md", r"```yaml\n(.*?)```"), ("docs/tutorial.md", r"<<'END'\n(.*?)END\n")],
-)
-def test_stack_file_is_valid_and_replicates_to_a_fenced_standby(page: str, pattern: str) -> None:
-    match = re.search(pattern, (ROOT / page).read_text("utf-8"), re.S)
-    assert match
-    stack_file = yaml.safe_load(match[1])
-    jsonschema.Draft202012Validator(schema.build_schema()).validate(stack_file)
-    config = {key.removeprefix("warren:"): value for key, value in stack_file["config"].items()}
-    config.pop("lab", None)
-    dr = parse(config).dr
-    assert (dr.primary, list(dr.standby), dr.replicates_queues) == ("east", ["west"], True)
+def read_program() -> str:
+    (program,) = re.findall(r"<<'END'\n(.*?)END\n", PAGE.read_text("utf-8"), re.S)
+    return program
+
+
+def test_the_program_is_the_readmes_but_for_the_labs_lines() -> None:
+    (readme,) = read_blocks("README.md", "python")
+    replaced = ("context=name", "coredns.Dns(")
+    assert [line for line in read_program().splitlines() if not line.endswith("# lab")] == [
+        line for line in readme.splitlines() if not any(text in line for text in replaced)
+    ]
+
+
+def test_the_program_runs() -> None:
+    config = {"warren:dr": {"primary": "east", "standby": ["west"]}}
+    stack = testing.run_program(lambda: exec(read_program(), {}), config=config)  # noqa: S102
+    assert stack.find_one("StatefulSet", "west").inputs["spec"]["replicas"] == 1
 
 
 def test_recording_replaces_only_the_output_blocks() -> None:
