@@ -32,6 +32,7 @@ from warren.components.shared.context import shorten_name
 from warren.components.shared.document_compression import pack_document
 from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.inputs import drop_dependencies, mark_missing_as_unknown
+from warren.components.shared.large_outputs import Opaque
 from warren.components.state.deployed import get_known_state
 from warren.components.state.origin import get_running_origin
 from warren.components.state.receipts import (
@@ -159,8 +160,8 @@ class OwnedDefinitions(pulumi.ComponentResource):
         self._labels = facts.apply(lambda known: JOB.labels(known.context, known.region))
         owner = {"id": args.owner.id, **args.always}
         salt = {"salt": self._create_salt(name)} if args.has_given_password else {}
-        self._wanted = pulumi.Output.all(args.document, salt).apply(
-            lambda known: _render_document(known[0], {**owner, **known[1]})
+        self._wanted = pulumi.Output.all(args.document.apply(Opaque), salt).apply(
+            lambda known: _render_document(known[0].value, {**owner, **known[1]})
         )
         text = hold_owner_document(name, self._wanted, args.needed_users)
         self._secret_name = hold_secret_name(name, args.owner.object_name)

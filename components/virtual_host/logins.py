@@ -16,11 +16,12 @@ from warren.components.hold.logins import (
 from warren.components.hold.outage import get_outage
 from warren.components.hold.outputs import DeployedEntries, warn_of_held_login
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterHandle
-from warren.components.shared.inputs import replace_unknown, resolve_mapping
+from warren.components.shared.inputs import replace_unknown
+from warren.components.shared.large_outputs import Opaque, gather_secret
 from warren.components.state.later_lines import compute_at_end
 from warren.components.topology.owned import OwnedDefinitions
 from warren.components.topology.passwords import hash_password
-from warren.components.virtual_host.credentials import Login, build_login_entries
+from warren.components.virtual_host.credentials import ClusterCredentials, Login
 
 _Entries = Mapping[str, str]
 
@@ -50,6 +51,7 @@ class Logins:
     ) -> None:
         self._name = name
         self._clusters = clusters
+        self._credentials = {key: ClusterCredentials(one) for key, one in clusters.items()}
         self._declared = declared
         self._lenders = lenders
         self._is_held = get_outage().holds_definitions
@@ -94,28 +96,32 @@ class Logins:
 
     def build_credentials(self, user: str, cluster: str) -> pulumi.Output[_Entries]:
         """Returns a user's connection settings, which are known once the cluster has the user."""
-        entries = build_login_entries(self._describe_login(user, cluster), self._clusters[cluster])
+        entries = self._credentials[cluster].build_entries(self._describe_login(user, cluster))
         if cluster not in self.applied:
-            return pulumi.Output.secret(entries)
-        return pulumi.Output.secret(self.applied[cluster].applied.apply(lambda _: entries))
+            return entries
+        return pulumi.Output.secret(self.applied[cluster].applied).apply(lambda _: entries)
 
     def build_all_credentials(self) -> pulumi.Output[Mapping[str, Mapping[str, _Entries]]]:
         """Returns the credentials by cluster and user; secret."""
         declared = self._build_table(dict.fromkeys(self._clusters, self._declared))
         if not self._is_held:
-            return pulumi.Output.secret(declared)
+            return declared
         deployed = self._build_table(
             {name: one.applications for name, one in self.deployed.items()}
         )
-        both = pulumi.Output.all(deployed, replace_unknown(declared, {}))
-        return pulumi.Output.secret(both).apply(lambda tables: self._select_running(*tables))
+        both = pulumi.Output.all(
+            deployed.apply(Opaque), replace_unknown(declared.apply(Opaque), Opaque({}))
+        )
+        return both.apply(lambda tables: self._select_running(tables[0].value, tables[1].value))
 
     def _build_table(
         self, users: Mapping[str, Collection[str]]
     ) -> pulumi.Output[Mapping[str, Any]]:
-        return resolve_mapping(
+        return gather_secret(
             {
-                cluster: {user: self.build_credentials(user, cluster) for user in names}
+                cluster: gather_secret(
+                    {user: self.build_credentials(user, cluster) for user in names}
+                )
                 for cluster, names in users.items()
             }
         )
