@@ -28,7 +28,7 @@ from warren.components.shared.json_types import Definition
 from warren.components.state.fence import FENCE_PARAMETER
 from warren.components.topology.passwords import ALGORITHM, NO_CONNECTIONS, hash_password
 from warren.components.topology.permissions import (
-    define_permissions,
+    define_all_permissions,
     define_topic_permissions,
 )
 
@@ -158,11 +158,7 @@ def build_definitions(
             *links.users,
         ],
         "permissions": [
-            *(
-                permission
-                for name, user in roles.items()
-                for permission in define_permissions(name, user, topology, brokers, own_vhosts)
-            ),
+            *define_all_permissions(roles, topology, brokers, own_vhosts),
             *links.permissions,
         ],
         "topic_permissions": [

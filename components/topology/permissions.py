@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import assert_never
 
 from warren.components.settings.models.broker.broker import Broker
@@ -82,3 +82,20 @@ def define_topic_permissions(
         for exchange, permission in topics.items()
         if exchange in vhosts[vhost].exchanges or exchange.startswith("amq.")
     ]
+
+
+def define_all_permissions(
+    users: Mapping[str, User],
+    topology: Topology,
+    brokers: Collection[Broker],
+    own_vhosts: Collection[str],
+) -> Iterator[Definition]:
+    """Yields `define_permissions` of each user. A role's pattern depends on all users, so equal users share
+    one result.
+    """
+    known: dict[str, list[Definition]] = {}
+    for name, user in users.items():
+        key = repr((user.role, user.vhosts, user.permissions))
+        if key not in known:
+            known[key] = define_permissions(name, user, topology, brokers, own_vhosts)
+        yield from ({**permission, "user": name} for permission in known[key])

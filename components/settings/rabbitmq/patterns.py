@@ -162,19 +162,24 @@ def _find_size_errors(pattern: str) -> Iterator[str]:
             )
 
 
-@functools.lru_cache(maxsize=65_536)
+# Large enough for 100 policies and 5,000 queues, which several rules match in turn.
+@functools.lru_cache(maxsize=2**19)
 def _search_with_timeout(pattern: str, name: str) -> bool | None:
     """Returns whether the pattern matches the name; None after a timeout.
 
     Cached, so that a run waits once and always gets the same answer.
     """
     try:
-        return (
-            regex.search(_as_latin1(pattern), _as_latin1(name), timeout=MATCH_TIMEOUT_SECONDS)
-            is not None
-        )
+        found = _compile_for_bytes(pattern).search(_as_latin1(name), timeout=MATCH_TIMEOUT_SECONDS)
     except TimeoutError:
         return None
+    return found is not None
+
+
+@functools.lru_cache(maxsize=4096)
+def _compile_for_bytes(pattern: str) -> regex.Pattern[str]:
+    """A look-up in the package's own cache takes several times as long as a search."""
+    return regex.compile(_as_latin1(pattern))
 
 
 def _as_latin1(text: str) -> str:
