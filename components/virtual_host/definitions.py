@@ -39,6 +39,7 @@ from warren.components.settings.models.topology.topology import Topology, topolo
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rules.rights import find_overlong_roles
+from warren.components.settings.rules.sizes import find_oversized_arguments
 from warren.components.settings.rules.warnings import find_idle_producers
 from warren.components.settings.validation.model import Finding, Loc
 from warren.components.settings.validation.suggestions import describe_undeclared
@@ -119,6 +120,7 @@ class VhostDefinitions:
 
         self._parser = self._describe_arguments(identity.given_name)
         self._parser.refuse(validate_clusters(clusters))
+        refuse_unsafe(find_oversized_arguments(arguments), self._parser.refuse)
         self._index_clusters(clusters)
         keywords, implied = key_rights_by_vhost(
             mark_given_passwords(arguments, passwords), str(self._parser.root[-1])

@@ -91,11 +91,6 @@ def plan(
     """
     import gc
 
-    from warren.plan import offline
-    from warren.plan.client_failover import describe_client_failover, read_client_failover
-    from warren.plan.state import StackState
-    from warren.plan.text import format_plan_tree
-
     # The clouds' SDKs make millions of small objects that all live to the end of this short process:
     # looking for garbage among them takes as long as everything else.
     gc.disable()
@@ -110,6 +105,13 @@ def plan(
     if as_markdown:
         exit_with_error("--markdown requires --against.", 2)
     project = read_project(cwd.resolve(), stack)
+
+    # Only now, so that a file that can't be read is refused at once.
+    from warren.plan import offline
+    from warren.plan.client_failover import describe_client_failover, read_client_failover
+    from warren.plan.state import StackState
+    from warren.plan.text import format_plan_tree
+
     settings.check_keys(project)
     state = StackState(project.directory / ".warren" / stack)
     result = offline.make_plan(project, state, print_progress)

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import re
 import stat
-from collections.abc import Iterator
-from itertools import count
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
@@ -32,10 +31,10 @@ _NO_CHARACTER = (
     "itself instead of an escape"
 )
 _SPACES = "[\u00a0\u2007\u202f\u3000]"
+# Within one line, and without backtracking: many empty lines or dashes would take quadratic time.
+_KEY = r"(?:[^\S\n]|-)*+[\w.:-]+:"
 # In the indentation of a key, or between a key and its value: YAML takes it as a part of the text there.
-_NO_SPACE = re.compile(
-    rf"^ *{_SPACES}[\s-]*[\w.:-]+:(\s|$)|^[\s-]*[\w.:-]+:{_SPACES}", re.MULTILINE
-)
+_NO_SPACE = re.compile(rf"^ *{_SPACES}{_KEY}(\s|$)|^{_KEY}{_SPACES}", re.MULTILINE)
 _DECIMAL = re.compile(r"-?(?=.{1,18}$)(0|[1-9][0-9]*)(\.[0-9]+)?")
 
 
@@ -78,7 +77,7 @@ def read_mapping(file: Path) -> dict[str, Any]:
         )
     try:
         if root := compose_yaml(text):
-            _check_node(root, "", (), count(1))
+            _check_node(root, "", (), _Size())
         content = construct_values(root)
     except yaml.MarkedYAMLError as error:
         mark, problem = error.problem_mark or error.context_mark, error.problem or error.context
@@ -97,12 +96,20 @@ def _invalid_file_error(file: Path, what: str, line: int | None = None) -> Warre
     return WarrenError(f"{file}{where}: {what}.", "Fix it, and run the command again.", 2)
 
 
-def _check_node(
-    node: yaml.Node, path: str, parents: tuple[yaml.Node, ...], counter: Iterator[int]
-) -> None:
+@dataclass
+class _Size:
+    """What a file holds so far, with its aliases expanded."""
+
+    values: int = 0
+    characters: int = 0
+
+
+def _check_node(node: yaml.Node, path: str, parents: tuple[yaml.Node, ...], size: _Size) -> None:
     """Follows aliases and counts their values too: with them, a kilobyte can have a billion."""
+    size.values += 1
     if isinstance(node, yaml.ScalarNode):
-        refuse_excess(node, 0, next(counter))
+        size.characters += len(node.value)
+        refuse_excess(node, 0, size.values, size.characters)
         _check_scalar(node, path)
         return
     if node in parents:
@@ -110,10 +117,10 @@ def _check_node(
     if node.tag not in (f"{TAG}map", f"{TAG}seq"):
         raise RefusedYamlError("YAML tags are not supported", node)
     parents = (*parents, node)
-    refuse_excess(node, len(parents), next(counter))
+    refuse_excess(node, len(parents), size.values, size.characters)
     if isinstance(node, yaml.SequenceNode):
         for index, item in enumerate(node.value):
-            _check_node(item, f"{path}[{index}]", parents, counter)
+            _check_node(item, f"{path}[{index}]", parents, size)
         return
     seen: set[str] = set()
     for key, value in node.value:
@@ -125,7 +132,8 @@ def _check_node(
         if key.value in seen:
             raise RefusedYamlError(f"duplicate key '{key.value}'", key)
         seen.add(key.value)
-        _check_node(value, f"{path}.{key.value}", parents, counter)
+        size.characters += len(key.value)
+        _check_node(value, f"{path}.{key.value}", parents, size)
 
 
 def _check_scalar(node: yaml.ScalarNode, path: str) -> None:

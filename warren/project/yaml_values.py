@@ -13,6 +13,12 @@ MAX_DEPTH = 40
 MAX_VALUES = 400_000
 """Values of a file, including those repeated by aliases."""
 
+MAX_ENTRIES = 100_000
+"""Entries of one mapping or list, such as a vhost's queues."""
+
+MAX_CHARACTERS = 32_000_000
+"""Characters of all keys and values of a file, including those repeated by aliases."""
+
 TAG = "tag:yaml.org,2002:"
 GO_NUMBER = f"{TAG}go-number"
 """The tag of what only Go takes for a number, such as 1e6 or 0o17."""
@@ -29,12 +35,16 @@ class RefusedYamlError(yaml.MarkedYAMLError):
         super().__init__(problem=problem, problem_mark=node.start_mark)
 
 
-def refuse_excess(node: yaml.Node, depth: int, values: int) -> None:
-    """Raises `RefusedYamlError` if a mapping or list lies too deep, or there are too many values."""
+def refuse_excess(node: yaml.Node, depth: int, values: int, characters: int = 0) -> None:
+    """Raises `RefusedYamlError` if a mapping or list lies too deep, or the file holds too much so far."""
     if depth > MAX_DEPTH:
         raise RefusedYamlError(f"it is nested deeper than {MAX_DEPTH} levels", node)
     if values > MAX_VALUES:
         raise RefusedYamlError(f"it has more than {MAX_VALUES} values, including aliases", node)
+    if characters > MAX_CHARACTERS:
+        raise RefusedYamlError(
+            f"it has more than {MAX_CHARACTERS} characters of text, including aliases", node
+        )
 
 
 class _Resolver(yaml.resolver.Resolver):
@@ -45,6 +55,10 @@ class _Resolver(yaml.resolver.Resolver):
     def descend_resolver(self, current_node: Any, current_index: Any) -> None:  # noqa: ARG002
         self.values += 1
         refuse_excess(current_node, self.depth, self.values)
+        if current_node is not None and len(current_node.value) >= MAX_ENTRIES:
+            raise RefusedYamlError(
+                f"this mapping or list has more than {MAX_ENTRIES} entries", current_node
+            )
         self.depth += 1
 
     def ascend_resolver(self) -> None:

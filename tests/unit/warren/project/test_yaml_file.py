@@ -36,6 +36,18 @@ WRONG: list[tuple[str, str | bytes, str]] = [
     ("anchor", "config: &a\n  warren:x: *a\n", "refers to itself"),
     ("deep", "config: " + "[" * 20_000, "nested deeper"),
     ("laughs", LAUGHS, "including aliases"),
+    ("long aliases", f"a: &a {'x' * 10**6}\nb: [{'*a, ' * 5000}]\n", "32000000 characters"),
+    (
+        "long keys",
+        f"a: &a {{ ? {'x' * 10**6} : {{}} }}\nb: [{'*a, ' * 50}]\n",
+        "32000000 characters",
+    ),
+    (
+        "entries",
+        f"config:\n  a: [{'1, ' * 100_001}]\n",
+        "line 2: this mapping or list has more than 100000",
+    ),
+    ("empty lines", "\n" * 500_000 + "a:\u00a0b\n", "line 500001: a no-break space"),
     ("twice", "config:\n  a:b: 1\n  a:b: 2\n", "duplicate key"),
     ("documents", "config: {}\n---\nconfig: {}\n", "second YAML document"),
     ("tab", "config:\n\twarren:x: east\n", "line 2: invalid YAML: found a tab; write spaces"),
