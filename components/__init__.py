@@ -54,7 +54,10 @@ _MODULES = {
 }
 
 if "pulumi" in sys.modules:  # the program may fail before it uses a class
-    import_module("warren.components.shared.sdk_internals")
+    from warren.components.shared import garbage_collection, sdk_internals
+
+    if sdk_internals.is_run_by_pulumi():  # before the imports that create most objects
+        garbage_collection.reduce_garbage_collection()
 
 if not TYPE_CHECKING:  # a type checker would take any misspelt name for one of these
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import atexit
-import gc
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,6 +10,7 @@ from warren.brokers.brokers import Brokers
 from warren.clients.stack.outputs import apply_declared_roles, parse_outputs_or_none
 from warren.clients.stack.region import ACCESS_ERRORS, open_cluster
 from warren.components.settings import Settings
+from warren.components.shared.garbage_collection import reduce_garbage_collection
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.deploy.engines import select
 from warren.deploy.engines.base import Engine, EngineOptions, EngineResult
@@ -30,9 +29,6 @@ from warren.project.suggestions import suggest_command
 from warren.project.timing import Stopwatch
 from warren.recover.promotion import by_update
 from warren.values import Properties
-
-GC_THRESHOLDS = (50_000, 20, 20)
-"""The arguments of `gc.set_threshold`: objects, and rounds of each generation."""
 
 
 @dataclass(frozen=True)
@@ -75,7 +71,7 @@ class Deployment:
         self, watch: Stopwatch, *, wait: bool, rebuilt: bool, delete_messages_of: Collection[str]
     ) -> UpReport:
         """Starts the stack's lab if it has one, deploys the stack file, and repairs drift."""
-        _reduce_garbage_collection()
+        reduce_garbage_collection()
         project = self._read_project()
         declared = settings.validate_settings(project)
         engine = select.select_engine(project, self.engine)
@@ -103,7 +99,7 @@ class Deployment:
 
     def apply(self, accepted: Collection[str] = ()) -> None:
         """Deploys the file of a running stack with the checks of `bring_up`, and does not wait for health."""
-        _reduce_garbage_collection()
+        reduce_garbage_collection()
         project = self._read_project()
         declared = settings.validate_settings(project)
         before = parse_outputs_or_none(select.select_engine(project, self.engine).outputs())
@@ -201,10 +197,3 @@ def _choose_region_to_cut(project: Project, status: StackStatus) -> str:
     ready = [name for name, region in status.regions.items() if region.nodes_ready]
     can_fail_over = len(status.regions) == len(ready) > 1
     return ready[0] if can_fail_over and labs.read_lab_settings(project) is not None else ""
-
-
-def _reduce_garbage_collection() -> None:
-    # Most of what the SDKs make lives to the end: looking for garbage among it every 700 objects takes a
-    # tenth of a run that changes nothing, and once more at the end of the process.
-    gc.set_threshold(*GC_THRESHOLDS)
-    atexit.register(gc.freeze)

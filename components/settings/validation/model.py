@@ -50,7 +50,8 @@ INVALID: Any = _Invalid()
 class Model(BaseModel):
     """Base of all settings: frozen, and unknown keys are errors."""
 
-    model_config = ConfigDict(extra="forbid", frozen=True, populate_by_name=True)
+    # A program needs few of the models by themselves, so each builds its validator at its first use.
+    model_config = ConfigDict(extra="forbid", frozen=True, populate_by_name=True, defer_build=True)
 
     def find_errors(self) -> Iterator[Finding]:
         """Reports what is wrong between values that are valid by themselves."""
