@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import base64
-import json
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Any
@@ -22,7 +20,7 @@ from warren.clients.stack.region import (
     read_secret,
 )
 from warren.clients.streams import exec_in_pod
-from warren.components.shared.cluster_program import read_call_script, read_cluster_sources
+from warren.components.shared.cluster_program import decode_answer, encode_call, read_call_script
 from warren.components.shared.names.cluster import read_cluster_domain
 from warren.errors import WarrenError
 from warren.project.polling import poll, skip_repeats
@@ -33,7 +31,6 @@ RERUN_REMEDY = "Fix this, and run the command again to continue."
 
 _POLL_SECONDS = 2
 _ELECTION_SECONDS = 30
-_ANSWER = "answer: "
 
 
 @dataclass(frozen=True)
@@ -154,16 +151,8 @@ class Brokers:
 
     def call_function(self, broker: str, module: str, function: str, *arguments: object) -> Any:
         """Returns the value of a function of `warren_cluster_<module>.erl` in a broker."""
-        call = {
-            "sources": read_cluster_sources(),
-            "module": module,
-            "function": function,
-            "arguments": arguments,
-        }
-        printed = self.run_command(
-            broker, "sh", "-c", read_call_script(), stdin=f"{json.dumps(call)}\n"
-        )
-        return json.loads(base64.b64decode(printed.partition(_ANSWER)[2].split()[0]))
+        call = encode_call(module, function, arguments)
+        return decode_answer(self.run_command(broker, "sh", "-c", read_call_script(), stdin=call))
 
     def repeat_step(self, broker: str, step: str, *arguments: object) -> None:
         """Repeats a function of `warren_cluster_steps.erl` until it has nothing pending, as the Jobs do."""
