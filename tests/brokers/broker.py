@@ -181,11 +181,14 @@ class Broker:
 
     def run_commands(self, script: str, stdin="") -> str:
         """Runs a shell script in which `rabbitmqctl` reaches this broker, and returns its output."""
+        command = self.build_shell_command(script)
+        return subprocess.check_output(command, input=stdin, text=True, timeout=SECONDS)
+
+    def build_shell_command(self, script: str) -> list[str]:
         variables = (f"RABBITMQ_NODENAME={self.node}", f"ERL_EPMD_PORT={self._epmd}")
         # As in a pod, or a broker with the deployed `net_ticktime` drops a command that waits.
         ticks = "RABBITMQ_CTL_ERL_ARGS=-kernel net_tickintensity 60"
-        command = build_command(self.directory, *variables, ticks, "sh", "-ec", script)
-        return subprocess.check_output(command, input=stdin, text=True, timeout=SECONDS)
+        return build_command(self.directory, *variables, ticks, "sh", "-ec", script)
 
     def read_log(self) -> str:
         return (self.directory / "log").read_text(errors="replace")

@@ -111,6 +111,7 @@ MAINTENANCE = Application(
     APPS / "warren_maintenance",
     shared=[ROLLOUT.folder / "src" / name for name in maintenance.SHARED_MODULES],
 )
+QUEUES = Application(APPS / "warren_queues")
 DNS = Application(APPS / "warren_dns")
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from tests.brokers.image import build_command, unpack_image
-from tests.erlang.code import BROKER, CLUSTER, DIALYZER, REPLICATION, WATCHDOG, Application
+from tests.erlang.code import BROKER, CLUSTER, DIALYZER, QUEUES, REPLICATION, WATCHDOG, Application
 from tests.erlang.toolchain import PLT, PLT_MODULES, Erlang, Finished, unavailable_reason
 from warren.lab.parts import build_cached, cache_root
 
@@ -70,7 +70,7 @@ def run_dialyzer(erlang: Erlang, plt: Path, files: Mapping[str, str]) -> Finishe
 
 
 @pytest.mark.parametrize(
-    "program", [BROKER, CLUSTER, REPLICATION, WATCHDOG], ids=lambda one: one.folder.name
+    "program", [BROKER, CLUSTER, QUEUES, REPLICATION, WATCHDOG], ids=lambda one: one.folder.name
 )
 def test_no_undefined_or_deprecated_function_is_called(program: Application) -> None:
     assert list_findings("xref", program.files()) == []

@@ -13,6 +13,7 @@ from tests.erlang.code import (
     DIALYZER,
     DNS,
     MAINTENANCE,
+    QUEUES,
     REPLICATION,
     ROLLOUT,
     TOPOLOGY,
@@ -87,6 +88,7 @@ DEFECTS = {
 
 IN_A_BROKER = {
     *(f"warren_cluster_{name}" for name in ("secrets", "steps", "survey")),
+    *(f"warren_queues_{name}" for name in ("amqp", "login", "reader", "redrive")),
     "warren_watchdog",
     "warren_replication",
     *(f"warren_replication_{name}" for name in ("alarms", "amqp", "catalog", "objects", "queues")),
@@ -120,6 +122,7 @@ IN_A_BROKER = {
         (CLUSTER, 7),
         (MAINTENANCE, 12),
         (DNS, 13),
+        (QUEUES, 11),
         (REPLICATION, 40),
         (ROLLOUT, 28),
         (TOPOLOGY, 50),
@@ -178,7 +181,7 @@ def test_dialyzer_passes(erlang: Erlang, program: Application) -> None:
     done = run_script(
         erlang,
         program.files(),
-        DIALYZER + " -Wno_unknown" * (program in (CLUSTER, REPLICATION, WATCHDOG)),
+        DIALYZER + " -Wno_unknown" * (program in (CLUSTER, QUEUES, REPLICATION, WATCHDOG)),
     )
     assert done.code == 0, done.output
 

@@ -33,6 +33,7 @@ from warren.cli.migrate import migrate
 from warren.cli.outputs import outputs
 from warren.cli.pause import pause, resume
 from warren.cli.plan import plan, preview
+from warren.cli.queues import queues
 from warren.cli.recording import RecordingCommand
 from warren.cli.renew import renew
 from warren.cli.restart import restart
@@ -42,6 +43,7 @@ from warren.cli.scale import scale
 from warren.cli.status import status
 from warren.cli.switchover import switchover
 from warren.cli.template import template
+from warren.cli.ui import ui
 from warren.cli.up import up
 from warren.cli.upgrade import upgrade
 from warren.cli.workflows import workflows
@@ -85,7 +87,7 @@ def _options(
 GROUPS = {
     "Set up": (init, template, workflows, import_, migrate, aws_policy, docs),
     "Deploy": (plan, preview, up, outputs, client, down),
-    "Observe": (status, health, dashboard, history, load),
+    "Observe": (status, health, queues, ui, dashboard, history, load),
     "Maintain": (scale, upgrade, restart, renew, rotate, forget, disconnect, backup),
     "Recover": (failover, switchover, failback, pause, resume, drill, restore),
 }

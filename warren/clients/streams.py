@@ -26,6 +26,8 @@ from warren.clients.tls import create_tls_context
 lazy from warren.clients.pools import wrap_socket
 
 if TYPE_CHECKING:
+    import ssl
+
     from warren.clients.kubernetes import Cluster
 
 SECONDS = 10.0
@@ -55,6 +57,7 @@ def exec_in_pod(
     stdin: str = "",
     seconds: float = 60,
     reply: Callable[[bytes], bytes] | None = None,
+    limits_silence: bool = False,
 ) -> ExecResult:
     """Runs a command in a container of a pod, and waits for its end.
 
@@ -67,6 +70,7 @@ def exec_in_pod(
         stdin: its standard input. Not an argument: those can be seen in the process list.
         seconds: how long it may take. RabbitMQ's command line starts an Erlang of its own first.
         reply: gets standard output as it comes, instead of the result. What it returns follows `stdin`.
+        limits_silence: `seconds` begin anew whenever it prints.
 
     Raises:
         ApiError: the server refused, or there is no such pod.
@@ -93,6 +97,8 @@ def exec_in_pod(
                 ) from None
             if message is None:
                 raise OSError(f"{pod}: lost the connection while {command[0]} was running")
+            if limits_silence:
+                end = time.monotonic() + seconds
             if reply and message[0] == _STDOUT:
                 _write_stdin(stream, reply(message[1:]))
             elif message[0] in printed:
@@ -163,12 +169,30 @@ def connect_https(
 ) -> Generator[urllib3.HTTPConnectionPool]:
     """Connects to a port of a pod by TLS, and verifies its certificate. Raises the errors of
     `forward_port`."""
+    with connect_tls(
+        cluster, namespace, pod, port, seconds, ca=ca, server_name=server_name
+    ) as secured:
+        yield wrap_socket(secured, server_name, port, seconds)
+
+
+@contextmanager
+def connect_tls(
+    cluster: Cluster,
+    namespace: str,
+    pod: str,
+    port: int,
+    seconds: float,
+    *,
+    ca: str,
+    server_name: str,
+) -> Generator[ssl.SSLSocket]:
+    """Yields the socket of `connect_https`."""
     context = create_tls_context(ca)
     with (
         forward_port(cluster, namespace, pod, port, seconds) as raw,
         context.wrap_socket(raw, server_hostname=server_name) as secured,
     ):
-        yield wrap_socket(secured, server_name, port, seconds)
+        yield secured
 
 
 @contextmanager

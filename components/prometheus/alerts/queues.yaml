@@ -102,8 +102,8 @@
   description: Consumers rejected messages, messages reached their delivery limit, or they expired.
   remedy: The header x-death of a message says from which queue it came, and why.
   runbook: |
-    Dead letters are not delivered to anyone. Once the consumers can process them, publish them again, by hand or with a
-    shovel.
+    Dead letters are not delivered to anyone. Once the consumers can process them, send them back with
+    [`warren queues redrive`](monitoring.md#look-into-a-queue).
 
 - alert: DeadLettersStuck
   expr: max by (vhost, queue) (warren_queue_dead_letters_waiting{job="warren-warden"}) > 0

@@ -40,6 +40,8 @@ COMMANDS = (
     "drill",
     "history",
     "disconnect",
+    "queues",
+    "ui",
 )
 
 

@@ -67,6 +67,8 @@ def test_break_glass_works_without_a_project(clone, monkeypatch, tmp_path_factor
         "history",
         "drill",
         "disconnect",
+        "queues",
+        "ui",
     ],
 )
 def test_recovery_commands_accept_break_glass(command: str) -> None:

@@ -1,0 +1,1 @@
+"""A look into a running region's queues, and the way back for their dead letters."""
