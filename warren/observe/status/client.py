@@ -53,11 +53,10 @@ def warn_of_missing_zone(outputs: StackOutputs[str]) -> str | None:
     client = outputs.client
     if outputs.names is not None or client is None or client.global_ in client.regions.values():
         return None
-    zone = "a Dns" if outputs.declared_by else "warren:naming"
-    return (
-        f"without {zone}, {client.global_.host} resolves only if your own DNS "
-        f"has it. For the primary's address, add --region {outputs.primary}"
-    )
+    host, remedy = client.global_.host, f"For the primary's address, add --region {outputs.primary}"
+    if outputs.declared_by:  # a cluster's record does not say whether the program has a Dns
+        return f"{host} resolves only if your DNS has it, or delegates it to a Dns. {remedy}"
+    return f"without warren:naming, {host} resolves only if your own DNS has it. {remedy}"
 
 
 def _refuse_unknown(what: str, name: str, choices: Any) -> None:
