@@ -148,7 +148,8 @@ def test_a_browser_logs_in_to_the_ui_and_sees_a_message(estate, east, channel):
         browser.click("input[value=Login]")
         browser.click("div:has(> div > form[action='#/queues/get']) > h2")
         browser.click("form[action='#/queues/get'] input[type=submit]")
-        assert browser.read(".msg-payload") == "order-0000"
+        # The message slides into view.
+        assert poll_until(lambda: browser.read(".msg-payload")) == "order-0000"
         assert login["user"] not in warren("status", *OPTIONS).stdout
         assert not has_user(LiveRegion(estate.outputs, "west", estate.directory), login["user"])
         process.send_signal(signal.SIGINT)
