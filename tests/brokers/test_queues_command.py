@@ -235,6 +235,31 @@ def test_a_full_queue_ends_the_run_and_loses_nothing(shop, kind):
     assert sorted(shop.take_bodies("small", sent) + shop.take_bodies("dead", 30 - sent)) == bodies
 
 
+@pytest.mark.parametrize(
+    "limit",
+    [
+        {"x-queue-type": "classic", "x-max-length": 15},
+        {"x-queue-type": "classic", "x-max-length-bytes": 1500},
+        {"x-queue-type": "classic", "x-max-length": 15, "x-overflow": "reject-publish-dlx"},
+        QUORUM | {"x-max-length": 15, "x-overflow": "drop-head"},
+        QUORUM | {"x-max-length-bytes": 3000, "x-overflow": "drop-head"},
+    ],
+    ids=lambda limit: " ".join(map(str, limit.values())),
+)
+def test_a_redrive_pushes_no_message_out_of_a_full_queue(shop, limit):
+    shop.kill("work", bodies := [body.ljust(100) for body in make_bodies("order", 30)])
+    shop.declare("small", limit)
+    shop.publish("", "small", [b"waiting"])
+    assert ("full", "small") in read_kept(
+        shop.run_json("redrive", "dead", "--into", "small", "--dry-run")
+    )
+    result = shop.run_json("redrive", "dead", "--into", "small")
+    sent = result["sent"]["small"]
+    assert "'small' in east is full" in result["error"]
+    assert shop.take_bodies("small", sent + 1) == [b"waiting", *bodies[:sent]]
+    assert sorted(shop.take_bodies("dead", 30 - sent)) == bodies[sent:]
+
+
 def test_a_message_beyond_the_delivery_limit_of_its_dead_letter_queue_is_not_dropped(shop):
     shop.channel.queue_delete("dead")
     shop.declare("dead", QUORUM | {"x-delivery-limit": 2}, "dlx")

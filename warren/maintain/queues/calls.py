@@ -109,6 +109,11 @@ def explain_refusal(region: str, code: str, detail: str) -> WarrenError:
             f"If it has consumers, stop them. Then {again}.",
             1,
         ),
+        "full": (
+            f"{queue} is full, and would drop messages for more.",
+            f"Wait for its consumers or raise its limit. Then {again}.",
+            1,
+        ),
         "refused": (
             f"{queue} refuses messages.",
             f"If it is full, wait for its consumers or raise its limit. Then {again}.",

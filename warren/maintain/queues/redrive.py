@@ -38,7 +38,7 @@ class Kept:
     """Messages that were looked at, and stay.
 
     Attributes:
-        reason: no_origin, missing, reserved, exclusive, same_queue, died_again, refused or unconfirmed.
+        reason: no_origin, missing, reserved, exclusive, same_queue, died_again, full, refused or unconfirmed.
         queue: the one for which they were meant; "" if there is none.
     """
 
@@ -79,7 +79,7 @@ def preview_redrive(region: LiveRegion, redrive: Redrive) -> RedriveResult:
 def run_redrive(
     region: LiveRegion, redrive: Redrive, stop: Stop, progress: Progress
 ) -> RedriveResult:
-    """Moves the messages, until all are looked at, a queue refuses one, or `stop` is set.
+    """Moves the messages, until all are looked at, a queue is full, or `stop` is set.
 
     Raises:
         WarrenError: it was refused or stopped before it began.

@@ -24,6 +24,7 @@ _REASONS = {
     "exclusive": "queue {queue} is exclusive to one connection; use --into",
     "same_queue": "they died in this queue; use --into",
     "died_again": "they were sent back, and died again",
+    "full": "queue {queue} has no room for them",
     "refused": "queue {queue} refused them",
     "unconfirmed": "queue {queue} did not confirm them",
 }

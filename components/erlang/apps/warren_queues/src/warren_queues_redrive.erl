@@ -13,8 +13,8 @@
 -type queue() :: warren_queues_amqp:queue().
 -type message() :: warren_queues_message:message().
 %% The queue that gets a message, or why the message stays, with the queue that was meant.
--type fate() :: {sent | no_origin | missing | reserved | exclusive | same_queue | died_again | refused |
-                 unconfirmed, binary()}.
+-type fate() :: {sent | no_origin | missing | reserved | exclusive | same_queue | died_again | full |
+                 refused | unconfirmed, binary()}.
 %% id: marks the messages and names the exchanges of this run. unseen: of the messages that were ready at the
 %% start. limit: messages that may still be sent. batch: the size of the next one.
 %% consumer, publisher: channels.
@@ -37,8 +37,8 @@ preview(Vhost, Name, Into, Limit) ->
     warren_queues_command:answer(
       fun() ->
               #{source := Source} = Run = prepare(Vhost, Name, Into, Limit),
-              Decide = fun(Message) -> decide(Message, Run) end,
-              Fates = warren_queues_reader:map_first(Decide, Source, ?PREVIEWED),
+              Decide = fun(Message) -> {decide(Message, Run), warren_queues_room:weigh(Message)} end,
+              Fates = keep_excess(warren_queues_reader:map_first(Decide, Source, ?PREVIEWED), Run),
               Record = fun(_, #{limit := 0} = Full) -> Full; (Fate, Earlier) -> record(Fate, Earlier) end,
               summarize(lists:foldl(Record, Run, Fates), null)
       end).
@@ -130,7 +130,10 @@ is_closed() ->
 -spec move_batch(pos_integer(), run()) -> {continue | [atom() | binary()], run()}.
 move_batch(Count, #{consumer := Consumer, source := Source} = Run) ->
     Messages = warren_queues_amqp:take(Consumer, Source, Count),
-    Groups = maps:groups_from_list(fun(Message) -> decide(Message, Run) end, Messages),
+    Decisions = keep_excess([{decide(Message, Run), warren_queues_room:weigh(Message)} || Message <- Messages],
+                            Run),
+    Groups = maps:groups_from_list(fun({Fate, _}) -> Fate end, fun({_, Message}) -> Message end,
+                                   lists:zip(Decisions, Messages)),
     Outcomes = [Outcome || Decided := Group <- Groups, Outcome <- send(Decided, Group, Run)],
     Renewed = renew([Message || {{Code, _}, Message} <- Outcomes, Code =/= sent], Run),
     _ = [ok = amqp_channel:call(Consumer, {'basic.ack', Tag, false})
@@ -139,7 +142,7 @@ move_batch(Count, #{consumer := Consumer, source := Source} = Run) ->
     Fates = [Fate || {Fate, _} <- Outcomes],
     Largest = lists:max([1 | [byte_size(Body) || #{body := Body} <- Messages]]),
     Next = lists:foldl(fun record/2, Run#{batch := max(1, min(?MESSAGES, ?BYTES div Largest))}, Fates),
-    case [[Code, Target] || {Code, Target} <- Fates, Code =:= refused orelse Code =:= unconfirmed] of
+    case [[Code, Target] || {Code, Target} <- Fates, lists:member(Code, [full, refused, unconfirmed])] of
         [Failure | _] -> {Failure, Next};
         [] when Messages =:= [] -> {[taken, element(4, amqqueue:get_name(Source))], Next};
         [] -> {continue, Next}
@@ -153,6 +156,19 @@ decide(Message, #{source := Source, into := Into, id := Id}) ->
         {_, none} -> {no_origin, <<>>};
         {_, {Origin, _}} -> check_target(Origin, Source)
     end.
+
+%% Returns the fates of messages with these sizes, with `full` for those that their queue has no room for.
+-spec keep_excess([{fate(), non_neg_integer()}], run()) -> [fate()].
+keep_excess(Decided, #{source := Source}) ->
+    Find = fun(Target) -> warren_queues_amqp:find_queue(amqqueue:get_vhost(Source), Target) end,
+    Rooms = #{Target => warren_queues_room:measure(Find(Target))
+              || Target <- lists:usort([Name || {{sent, Name}, _} <- Decided])},
+    Fit = fun({{sent, Target}, Size}, Left) ->
+                  {Fits, Room} = warren_queues_room:take(Size, maps:get(Target, Left)),
+                  {{if Fits -> sent; true -> full end, Target}, Left#{Target := Room}};
+             ({Fate, _}, Left) -> {Fate, Left}
+          end,
+    element(1, lists:mapfoldl(Fit, Rooms, Decided)).
 
 -spec check_target(binary(), queue()) -> fate().
 check_target(Target, Source) ->
