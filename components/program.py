@@ -11,8 +11,8 @@ from warren.components.guards import guard_update
 from warren.components.regions.deployed_series import read_deployed_series
 from warren.components.settings import Settings
 from warren.components.settings.errors import build_settings_error, format_findings
-from warren.components.settings.rules.placeholders import (
-    find_fatal_placeholders,
+from warren.components.settings.rules.samples import (
+    find_fatal_samples,
     find_sample_ranges,
 )
 from warren.components.settings.running import (
@@ -44,7 +44,7 @@ def build(settings: Settings | None = None) -> Estate:
     """
     settings = settings or load(read_deployed_series)
     if is_run_by_pulumi():
-        _check_placeholders(settings)
+        _check_samples(settings)
     args = EstateArgs(
         context=build_context(settings),
         settings=settings,
@@ -62,12 +62,12 @@ def build(settings: Settings | None = None) -> Estate:
     return estate
 
 
-def _check_placeholders(settings: Settings) -> None:
-    """Refuses a first deployment that a sample's placeholder would fail, and warns of all others.
+def _check_samples(settings: Settings) -> None:
+    """Refuses a first deployment that a sample value would fail, and warns of all others.
 
     A stack that exists is never refused, since the update may be a failover.
     """
-    fatal = list(find_fatal_placeholders(settings))
+    fatal = list(find_fatal_samples(settings))
     state = read_state_once()
     if fatal and not (state and state.select_below({ESTATE})):
         raise build_settings_error(f"Pulumi.{pulumi.get_stack()}.yaml", format_findings(fatal))

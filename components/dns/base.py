@@ -29,7 +29,7 @@ from warren.components.clouds.dns import (
 )
 from warren.components.dns.targets import Targets, parse_targets
 from warren.components.failover.failover import Failover
-from warren.components.failover.group import FailoverGroup, describe_stand_in
+from warren.components.failover.group import FailoverGroup, describe_dummy_region
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.guards.sample_values import check_sample_values
@@ -239,7 +239,7 @@ def _build_following(
             return clusters[name].primary_endpoint
         peer = failover.peers[name]
         address = HttpsAddress(peer.host, peer.primary_port, context.host(name))
-        range_, _ = describe_stand_in(name, peer=peer).ingress_range_and_port
+        range_, _ = describe_dummy_region(name, peer=peer).ingress_range_and_port
         return PrimaryEndpoint(address, address, [range_])
 
     pages = {name: locate(name) for name in failover.dr.candidates}

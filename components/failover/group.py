@@ -91,7 +91,7 @@ class FailoverGroup:
         return {
             name: cluster.settings.regions[name]
             if (cluster := self.regions.get(name))
-            else describe_stand_in(name, model, self.peers.get(name))
+            else describe_dummy_region(name, model, self.peers.get(name))
             for name in self._names
         }
 
@@ -129,7 +129,7 @@ class FailoverGroup:
         )
 
 
-def describe_stand_in(
+def describe_dummy_region(
     name: str, model: RegionBase | None = None, peer: PeerRecord | None = None
 ) -> ExistingRegion:
     """Returns a region for the rules between regions, with the brokers of `model` and a peer's address."""

@@ -11,7 +11,7 @@ import pulumi
 
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
 from warren.components.failover import member_rules
-from warren.components.failover.group import FailoverGroup, describe_stand_in
+from warren.components.failover.group import FailoverGroup, describe_dummy_region
 from warren.components.guards.members import Membership
 from warren.components.hold.outputs import hold_output
 from warren.components.rabbitmq.certificates import CertificateAuthority
@@ -99,7 +99,7 @@ class Member:
         for name in self.settings.regions.keys() - {self._region}:
             server_name = self.context.host(name)
             if record := self._peers.get(name):
-                spec = describe_stand_in(name, own, record)
+                spec = describe_dummy_region(name, own, record)
                 cloud = GivenCluster(spec, None)
                 peers[name] = describe_peer(server_name, spec, cloud, record.host, [record.host])
             else:

@@ -131,12 +131,12 @@ def add_members(failover: FailoverGroup, parser: StackArguments, own: Settings) 
         "dr": failover.dr,
         "tls": own.tls.model_copy(update={"link_generations": failover.link_generations}),
     }
-    stand_ins = [("regions", name) for name in regions.keys() - {region, *failover.clusters}]
+    dummies = [("regions", name) for name in regions.keys() - {region, *failover.clusters}]
     names = {"dr.": "the Failover's "}
     if own.backup is not None:
         values["backup"] = assume_storage(own.backup, region, regions)
     return replace(
-        parser, others=values, names={**names, **parser.names}, unreported=stand_ins
+        parser, others=values, names={**names, **parser.names}, unreported=dummies
     ).parse({})
 
 

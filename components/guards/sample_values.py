@@ -1,4 +1,4 @@
-"""Finds the placeholders of a new project's stack files in a component's arguments."""
+"""Finds the sample values of a new project's stack files in a component's arguments."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import pulumi
 
 from warren.components.settings.keywords.validation import refuse_arguments
-from warren.components.settings.rules.placeholders import (
+from warren.components.settings.rules.samples import (
     report_sample_digests,
     report_sample_ranges,
     walk_texts,

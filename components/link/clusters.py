@@ -9,7 +9,7 @@ import pulumi
 
 from warren.components.external_broker import ExternalBroker
 from warren.components.failover.failover import Failover
-from warren.components.failover.group import FailoverGroup, describe_stand_in
+from warren.components.failover.group import FailoverGroup, describe_dummy_region
 from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.link_definitions.external_login import ExternalLogin
 from warren.components.rabbitmq_cluster import RabbitMQCluster
@@ -109,18 +109,18 @@ def restore_primary(link: LinkBase) -> LinkBase:
 
 
 def describe_region(name: str, cluster: RegionResources | None) -> RegionBase:
-    """Returns a cluster as the rules between regions need it; a stand-in for one of another stack."""
+    """Returns a cluster as the rules between regions need it; a dummy value for one of another stack."""
     if cluster is None:
-        return describe_stand_in(name)
+        return describe_dummy_region(name)
     spec = cluster.settings.regions[name]
     if not cluster.is_in_estate:
         return spec
     # The estate has checked its cloud and its load balancer.
-    service = describe_stand_in(name).broker.service
+    service = describe_dummy_region(name).broker.service
     broker = spec.broker.model_copy(update={"service": service})
     is_reachable = spec.broker.service.type == "LoadBalancer" or spec.advertise is not None
     unreachable = {} if is_reachable else {"advertise": None}
-    return describe_stand_in(name).model_copy(update={"broker": broker, **unreachable})
+    return describe_dummy_region(name).model_copy(update={"broker": broker, **unreachable})
 
 
 def check_admission(pair: LinkPair, parser: StackArguments) -> pulumi.Output[object]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from warren.components.failover.group import describe_stand_in
+from warren.components.failover.group import describe_dummy_region
 from warren.components.guards.unsafe import refuse_unsafe
 from warren.components.link.external import ExternalLink
 from warren.components.regions.vhost_document import describe_region
@@ -52,7 +52,7 @@ def parse_external_link(
     )
     regions = {end.region: describe_region(end.region, end.facts) for end in link.clusters}
     for name in link.vhost.clusters:
-        regions.setdefault(name, describe_stand_in(name))
+        regions.setdefault(name, describe_dummy_region(name))
     others = {**describe_clusters(regions), "external": {link.key: link.broker.settings}}
     parse = _parse_shovel if link.kind == "shovel" else _parse_federation
     return parse(link, replace(parser, others=others), given)
@@ -124,7 +124,7 @@ def _parse_federation(
     target = link.clusters[0].region
     others = {
         **parser.others,
-        "regions": {**parser.others["regions"], "external": describe_stand_in("external")},
+        "regions": {**parser.others["regions"], "external": describe_dummy_region("external")},
         "topology": vhost.with_neighbours,
         "links": [{"kind": "federation", "from": "external", "to": target, "vhost": vhost.vhost}],
     }

@@ -27,7 +27,7 @@ from warren.components.shared.alert_files import Entry
 
 Values = Mapping[str, Any]
 
-_PLACEHOLDER = re.compile(r"\$\{([\w.]+)\}")
+_VARIABLE = re.compile(r"\$\{([\w.]+)\}")
 _COMMAND = re.compile(r"`(warren [^`]+)`")
 
 
@@ -54,25 +54,25 @@ def expand_entries(entries: Iterable[Entry], values: Values) -> Iterator[Rule]:
 
 
 def _expand_entry(entry: Entry, values: Values) -> Iterator[Rule]:
-    def fill_placeholders(text: str) -> str:
-        return _PLACEHOLDER.sub(lambda match: str(values[match[1]]), text)
+    def fill_variables(text: str) -> str:
+        return _VARIABLE.sub(lambda match: str(values[match[1]]), text)
 
     if "rules" in entry:
         yield from expand_entries(entry["rules"], values)
     elif "insert" in entry:
         yield from values[entry["insert"]]
     elif "record" in entry:
-        yield RecordingRule(entry["record"], fill_placeholders(entry["expr"]))
+        yield RecordingRule(entry["record"], fill_variables(entry["expr"]))
     elif "section" not in entry:
         yield Alert(
             name=entry["alert"],
-            expr=fill_placeholders(entry["expr"]),
+            expr=fill_variables(entry["expr"]),
             duration=entry["for"],
             severity=Severity(entry["severity"]),
-            summary=fill_placeholders(entry["summary"]),
+            summary=fill_variables(entry["summary"]),
             meaning=entry["description"],
             remedy=_COMMAND.sub(
                 lambda match: f"`{match[1]} --stack {values['stack']}`", entry["remedy"]
             ),
-            labels={key: fill_placeholders(text) for key, text in entry.get("labels", {}).items()},
+            labels={key: fill_variables(text) for key, text in entry.get("labels", {}).items()},
         )

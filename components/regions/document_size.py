@@ -31,11 +31,11 @@ from warren.components.shared.document_compression import (
 from warren.components.topology import LinkDefinitions, add_builtin_users, build_definitions
 
 _HOSTS = ("255.255.255.255",) * 3
-"""Placeholders for unknown addresses. A link has a URI for each, and three take more space than a DNS
+"""Dummy values for unknown addresses. A link has a URI for each, and three take more space than a DNS
 name."""
 
 _HASH = base64.b64encode(bytes(68)).decode()
-"""Placeholder for a given hash, of the longest kind."""
+"""Dummy value for a given hash, of the longest kind."""
 
 _VHOST_SECTIONS = ("exchanges", "queues", "bindings", "policies")
 
@@ -92,7 +92,7 @@ def _refuse_large_agent_configuration(context: Context, settings: Settings) -> N
 
 def _measure_packed_definitions(region: str, context: Context, settings: Settings) -> int:
     """Returns the size in bytes of a region's definitions in their Secret."""
-    document, _ = _build_placeholder_definitions(region, context, settings)
+    document, _ = _build_dummy_definitions(region, context, settings)
     size = len(pack_document(json.dumps(document, sort_keys=True)))
     # The revision names a part of the objects once more, and takes long to build for a large topology.
     if MAX_OBJECT_BYTES // 2 < size <= MAX_OBJECT_BYTES:
@@ -102,10 +102,10 @@ def _measure_packed_definitions(region: str, context: Context, settings: Setting
     return size
 
 
-def _build_placeholder_definitions(
+def _build_dummy_definitions(
     region: str, context: Context, settings: Settings
 ) -> tuple[Mapping[str, Sequence[Mapping[str, Any]]], LinkDefinitions]:
-    """Returns a region's definitions with placeholders for unknown values, and the links' part of them."""
+    """Returns a region's definitions with dummy values for unknown values, and the links' part of them."""
     settings = settings.narrow_to_region(region)
     upstreams: dict[str, Upstream] = {}
     for source in list_upstream_regions(region, settings.links):
@@ -135,7 +135,7 @@ def _build_placeholder_definitions(
 
 def measure_size_by_setting(region: str, context: Context, settings: Settings) -> Mapping[str, int]:
     """Returns how many bytes each path of the settings adds to a region's uncompressed definitions."""
-    document, links = _build_placeholder_definitions(region, context, settings)
+    document, links = _build_dummy_definitions(region, context, settings)
     sizes: dict[str, int] = {"topology": len(json.dumps({section: [] for section in document}))}
     link_items = {id(item) for section in document for item in getattr(links, section, ())}
     for section, items in document.items():

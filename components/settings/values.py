@@ -229,22 +229,22 @@ Cidr = Annotated[str, AfterValidator(_normalize_cidr), WithJsonSchema(_string_sc
 """An IPv4 or IPv6 network in CIDR form, with no host bits set."""
 
 
-def make_stand_in_range(number: int) -> str:
+def make_dummy_range(number: int) -> str:
     """Returns a single address as a range, from the block that no network uses (RFC 1112)."""
     return f"{ipaddress.IPv4Address('240.0.0.1') + 2 * number}/32"
 
 
-def make_stand_in_name(number: int) -> str:
+def make_dummy_name(number: int) -> str:
     return f"output-{number}.invalid"
 
 
 CidrInputs = Annotated[
-    list[Annotated[Cidr, AcceptsOutput(make_stand_in_range)]],
-    AcceptsListOutput(make_stand_in_range),
+    list[Annotated[Cidr, AcceptsOutput(make_dummy_range)]],
+    AcceptsListOutput(make_dummy_range),
 ]
 """Address ranges. In a program, each range or the whole list may be an Output."""
 
-TextInput = Annotated[str, AcceptsOutput(make_stand_in_name)]
+TextInput = Annotated[str, AcceptsOutput(make_dummy_name)]
 """Any text. In a program it may be an Output."""
 
 Ipv4Cidr = Annotated[Cidr, AfterValidator(_require_ipv4)]
@@ -323,7 +323,7 @@ ObjectRef = Annotated[
 ]
 """Name of a Kubernetes object (RFC 1123 subdomain)."""
 
-ObjectRefInput = Annotated[ObjectRef, AcceptsOutput(make_stand_in_name)]
+ObjectRefInput = Annotated[ObjectRef, AcceptsOutput(make_dummy_name)]
 """Name of a Kubernetes object. In a program it may be an Output."""
 
 ClassNameInput = Annotated[
@@ -333,7 +333,7 @@ ClassNameInput = Annotated[
         "the name of a StorageClass, as `kubectl get storageclass` lists it: lower-case letters, digits, "
         "'-' and '.'",
     ),
-    AcceptsOutput(make_stand_in_name),
+    AcceptsOutput(make_dummy_name),
 ]
 """Name of a StorageClass, or an empty text for volumes without a class. In a program it may be an Output."""
 
@@ -357,7 +357,7 @@ LabelValue = Annotated[
 ]
 """Value of a label or taint."""
 
-LabelValueInput = Annotated[LabelValue, AcceptsOutput(make_stand_in_name)]
+LabelValueInput = Annotated[LabelValue, AcceptsOutput(make_dummy_name)]
 """Value of a label. In a program it may be an Output."""
 
 Tag = Annotated[

@@ -70,7 +70,7 @@ def apply_nested[Nested, Plain](
 
 
 def _map_pending(value: Any, change: Callable[[Pending], object]) -> Any:
-    """Returns a nested value with each stand-in changed. Only what contains a changed one is copied."""
+    """Returns a nested value with each dummy value changed. Only what contains a changed one is copied."""
     if isinstance(value, Pending):
         return change(value)
     if isinstance(value, list):
@@ -136,7 +136,7 @@ def derive_list_setting(function: Callable[[list[str]], list[str]], values: list
 
 
 def resolve_model[SomeModel: BaseModel](model: SomeModel) -> pulumi.Input[SomeModel]:
-    """Returns a model with the values of its Outputs in place of their stand-ins; not in nested models."""
+    """Returns a model with the values of its Outputs in place of their dummy values; not in nested models."""
     fields = vars(model)
     return apply_inputs(
         lambda *known: model.model_copy(update=dict(zip(fields, known, strict=True))),

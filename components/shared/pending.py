@@ -1,6 +1,6 @@
 """Lets a setting be another resource's Output, whose value is not known when the settings are validated.
 
-Such a setting holds a `Pending`: a valid stand-in for the rules, with the Output that resources get instead
+Such a setting holds a `Pending`: a valid dummy value for the rules, with the Output that resources get instead
 (`components/shared/inputs.py`). All rules run again when the value is known
 (`components/settings/keywords/validation.py`).
 """
@@ -22,7 +22,7 @@ class Unresolved:
 
     Attributes:
         source: the Output.
-        number: differs for each Output of a component, so that their stand-ins differ.
+        number: differs for each Output of a component, so that their dummy values differ.
         length: how many items a list must have, if each item decides over a resource; None for any number.
         normalize: returns a valid value as its setting has a plain one, such as 10.0.0.1/32 for 10.0.0.1.
     """
@@ -34,7 +34,7 @@ class Unresolved:
 
 
 class Pending(str):
-    """The stand-in for an Output.
+    """The dummy value for an Output.
 
     Attributes:
         source: the Output.
@@ -44,8 +44,8 @@ class Pending(str):
     source: Any
     position: int | None
 
-    def __new__(cls, stand_in: str, source: Any, position: int | None = None) -> Self:
-        pending = super().__new__(cls, stand_in)
+    def __new__(cls, dummy: str, source: Any, position: int | None = None) -> Self:
+        pending = super().__new__(cls, dummy)
         pending.source, pending.position = source, position
         return pending
 
@@ -53,12 +53,12 @@ class Pending(str):
 SCHEMA_KEY = "x-accepts-output"
 """Marks a setting that may be an Output, in JSON schemas."""
 
-_PLACEHOLDER = re.compile(
+_PLANS_DUMMY = re.compile(
     r"^certPem of |\((address|certPem) of [^)]+\)|^given when the stack is brought up$"
 )
 
 MAX_ITEMS = 16
-"""The most stand-ins for one list."""
+"""The most dummy values for one list."""
 
 
 @dataclass(frozen=True)
@@ -66,10 +66,10 @@ class AcceptsOutput:
     """Annotates a string that may be an Output.
 
     Attributes:
-        stand_in: returns a value that passes all rules, and another one for each number.
+        dummy: returns a value that passes all rules, and another one for each number.
     """
 
-    stand_in: Callable[[int], str]
+    dummy: Callable[[int], str]
 
     def __get_pydantic_core_schema__(
         self, source: Any, handler: GetCoreSchemaHandler
@@ -88,7 +88,7 @@ class AcceptsOutput:
         return self._replace_output(value)
 
     def _replace_output(self, value: Unresolved) -> Any:
-        return Pending(self.stand_in(value.number * MAX_ITEMS), value.source)
+        return Pending(self.dummy(value.number * MAX_ITEMS), value.source)
 
 
 @dataclass(frozen=True)
@@ -105,13 +105,13 @@ class AcceptsListOutput(AcceptsOutput):
     def _replace_output(self, value: Unresolved) -> Any:
         value.length = self.length
         return [
-            Pending(self.stand_in(value.number * MAX_ITEMS + position), value.source, position)
+            Pending(self.dummy(value.number * MAX_ITEMS + position), value.source, position)
             for position in range(self.length or 1)
         ]
 
 
-def is_placeholder(value: object) -> bool:
+def is_plans_dummy(value: object) -> bool:
     """Returns whether a plan or the mocks have made up a value or an item of it, such as an address."""
     if isinstance(value, list):
-        return any(map(is_placeholder, cast("list[object]", value)))
-    return isinstance(value, str) and _PLACEHOLDER.search(value) is not None
+        return any(map(is_plans_dummy, cast("list[object]", value)))
+    return isinstance(value, str) and _PLANS_DUMMY.search(value) is not None

@@ -71,5 +71,5 @@ class GrowingList[Item]:
 
 
 def _identify_item(item: object) -> object:
-    """The stand-ins for the Outputs of different components may be equal texts."""
+    """The dummy values for the Outputs of different components may be equal texts."""
     return id(item) if isinstance(item, Pending | pulumi.Output) else item

@@ -294,8 +294,8 @@ class VhostDefinitions:
             )  # only now do its shovels follow the primary
             return [one.broker for one in facts.values()]
 
-        stand_in = ExistingRegion(cloud="existing", context="unknown")
-        unknown = describe_clusters(dict.fromkeys(self.clusters, stand_in))
+        dummy = ExistingRegion(cloud="existing", context="unknown")
+        unknown = describe_clusters(dict.fromkeys(self.clusters, dummy))
         if has_parameters := bool(arguments.get("shovels") or arguments.get("upstreams")):
             vhost = parse(unknown, with_rules=False).vhosts[self.vhost]
             self._neighbours = select_neighbours(self.vhost, vhost, self.clusters, parser)

@@ -9,7 +9,7 @@ from typing import Any
 
 import pulumi
 
-from warren.components.failover.group import describe_stand_in
+from warren.components.failover.group import describe_dummy_region
 from warren.components.link_definitions import LinkContext, local
 from warren.components.link_definitions.external_parameters import ExternalParameters
 from warren.components.link_definitions.following import LINKED_PARAMETER
@@ -122,7 +122,7 @@ def describe_roles(
     candidates = groups.pop()
     exclusions = (regions[name].settings.dr.exclude for name in members if name in regions)
     specs = {
-        name: describe_stand_in(name, describe_region(name, one))
+        name: describe_dummy_region(name, describe_region(name, one))
         for name, one in {**dict.fromkeys(candidates, members[min(members)]), **facts}.items()
     }
     dr = Dr(primary=candidates[0], standby=[*candidates[1:]], exclude=next(exclusions, []))

@@ -10,7 +10,7 @@ import re
 from dataclasses import dataclass, field, replace
 
 from warren.components.settings.models.clouds import registry
-from warren.plan.comparison.description import PlaceholderHandler
+from warren.plan.comparison.description import DummyHandler
 from warren.plan.sdk.monitor import RegistrationResult
 from warren.plan.sdk.program import run_program
 from warren.values import has_marker, reveal_secrets
@@ -69,7 +69,7 @@ class Resource:
         return replace(self, arguments=json.loads(text))
 
 
-class Referring(PlaceholderHandler):
+class Referring(DummyHandler):
     """Answers with references; with values for what the program itself reads, or a provider checks."""
 
     def __init__(self, project, schemas):

@@ -21,7 +21,7 @@ from warren.components.settings.models.clouds import registry
 from warren.components.shared import stack_outputs as outputs
 from warren.errors import WarrenError
 from warren.plan import offline
-from warren.plan.comparison.description import PlaceholderHandler
+from warren.plan.comparison.description import DummyHandler
 from warren.plan.sdk.program import run_program
 from warren.plan.state import StackState
 from warren.project import settings
@@ -58,7 +58,7 @@ def test_a_program_for_a_releases_components_runs(program: Path, monkeypatch) ->
     # Its own module, which other tests may have imported from another release's program.
     monkeypatch.delitem(sys.modules, "worker", raising=False)
     made = run_program(
-        read_project(program, "dev"), PlaceholderHandler({}), dry_run=True
+        read_project(program, "dev"), DummyHandler({}), dry_run=True
     ).registrations
     sys.modules.pop("worker")
     workloads = {"kubernetes:apps/v1:StatefulSet", "kubernetes:apps/v1:Deployment"}
@@ -110,7 +110,7 @@ def exported_today() -> dict[str, Any]:
     config = yaml.safe_load(file.read_text("utf-8"))["config"]
     project = Project(ROOT, "warren", OUTPUTS_OF, config)
     return mask_secrets(
-        reveal_secrets(run_program(project, PlaceholderHandler({}), dry_run=True).outputs)
+        reveal_secrets(run_program(project, DummyHandler({}), dry_run=True).outputs)
     )
 
 

@@ -19,7 +19,7 @@ _Values = Mapping[str, str]
 MANAGED_POLICY_LIMIT = 6144
 """Characters of a managed policy, without white space (IAM, "IAM and AWS STS quotas")."""
 
-_PLACEHOLDER = re.compile(r"\b[A-Z][A-Z_]{3,}\b")
+_VARIABLE = re.compile(r"\b[A-Z][A-Z_]{3,}\b")
 _READ, _ROLES, _BOUNDED_ROLES = "Read", "Roles", "RolesWithinTheBoundary"
 _NO_REGION = {"PARTITION": "aws"}
 _READING_ACTION = re.compile(r"\w+:(Describe|Get|List)|kms:Decrypt")
@@ -118,7 +118,7 @@ def list_unbounded_regions(settings: Declarations, account: str) -> list[str]:
 def _list_values(
     settings: Declarations, project: str, stack: str, regions: Mapping[str, AwsRegion]
 ) -> list[dict[str, str]]:
-    """Returns each region's values for the templates' placeholders."""
+    """Returns each region's values for the templates' variables."""
     backups = {
         name: {"BACKUP_BUCKET": bucket.name, "BACKUP_ROLE": f"{name}-backup"}
         for name, bucket in plan_buckets(settings.backup, regions, project, stack).items()
@@ -163,12 +163,12 @@ def _fill_statement(statement: Mapping[str, Any], values: Sequence[_Values]) -> 
 
 
 def _fill_texts(texts: str | list[str], values: Sequence[_Values]) -> list[str]:
-    """Repeats each text for each region that has values for all its placeholders."""
+    """Repeats each text for each region that has values for all its variables."""
     filled = (
-        _PLACEHOLDER.sub(r"{\g<0>}", text).format_map(own)
+        _VARIABLE.sub(r"{\g<0>}", text).format_map(own)
         for text in _as_list(texts)
         for own in values
-        if all(name in own for name in _PLACEHOLDER.findall(text))
+        if all(name in own for name in _VARIABLE.findall(text))
     )
     return list(dict.fromkeys(filled))
 

@@ -14,15 +14,15 @@ from warren.project.project import BACKUP, EXTERNAL, LOGIN, OWN, PASSWORD, RECEI
 from warren.values import mapping_at, value_at
 
 UNKNOWN = "given when the stack is brought up"
-"""Placeholder for a password in a plan."""
+"""Dummy value for a password in a plan."""
 
 UNKNOWN_HASH = base64.b64encode(UNKNOWN.encode().ljust(36)[:36]).decode()
-"""Placeholder for a password hash: as long as one of SHA-256."""
+"""Dummy value for a password hash: as long as one of SHA-256."""
 
 UNKNOWN_CERTIFICATE = "\n".join(
     f"-----BEGIN {label}-----\n{UNKNOWN}" for label in ("CERTIFICATE", "PRIVATE KEY")
 )
-"""Placeholder for a client certificate and its key."""
+"""Dummy value for a client certificate and its key."""
 
 CERTIFICATE = ".pem"
 """After an external cluster's name in the key of its client certificate."""
@@ -60,7 +60,7 @@ def read_secrets(
     """Returns the stack's encrypted secrets, by config key.
 
     Args:
-        needed: fail if one is missing; a plan uses placeholders.
+        needed: fail if one is missing; a plan uses dummy values.
 
     Raises:
         WarrenError: a needed one is missing.
@@ -109,11 +109,11 @@ def read_secrets(
                 exit_code=2,
             )
         key = f"{OWN}:{prefix}{_user_names(name)[1]}"
-        found[key] = value or choose_placeholder(key)
+        found[key] = value or choose_dummy(key)
     return found
 
 
-def list_own_placeholders(project: Project) -> dict[str, str]:
+def list_own_dummies(project: Project) -> dict[str, str]:
     """Returns what a plan has in place of the secrets that a program of the user's own reads."""
     config = {**project.config, **{key: {"secure": ""} for key in project.encrypted}}
     plain = {key: replace_encrypted(key, value) for key, value in config.items()}
@@ -127,18 +127,18 @@ def list_own_placeholders(project: Project) -> dict[str, str]:
 
 
 def replace_encrypted(key: str, value: object) -> object:
-    """Returns a config key's value with a placeholder for each encrypted part."""
+    """Returns a config key's value with a dummy value for each encrypted part."""
     if isinstance(value, list):
         return [replace_encrypted(key, item) for item in cast("list[object]", value)]
     if not isinstance(value, dict):
         return value
     fields = cast("dict[str, object]", value)
     if set(fields) == {"secure"}:
-        return choose_placeholder(key)
+        return choose_dummy(key)
     return {name: replace_encrypted(key, item) for name, item in fields.items()}
 
 
-def choose_placeholder(key: str) -> str:
+def choose_dummy(key: str) -> str:
     """Returns a value that the program accepts in place of the encrypted one of a config key."""
     if key.startswith(f"{OWN}:{PASSWORD}{HASH}"):
         return UNKNOWN_HASH

@@ -120,7 +120,7 @@ def run_program(
         program: its file, or a function.
         preview: whether the values that providers compute are unknown, as in `pulumi preview`.
         config: the stack's config. A key without a colon is the project's. An encrypted value of a stack
-            file, `{"secure": ...}`, becomes a secret with a placeholder.
+            file, `{"secure": ...}`, becomes a secret with a dummy value.
         stacks: the outputs of other stacks, by the names in `StackReference`.
         mocks: your own, such as a subclass of `Mocks`. They replace `stacks`.
 

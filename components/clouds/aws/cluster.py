@@ -198,7 +198,7 @@ class Cluster(ManagedCluster):
             "api", lambda: ec2.get_vpc_output(id=vpc, region=region, opts=opts).cidr_block
         )
         # An offline plan gets no answer.
-        cidr = Pending("stand-in", found.apply(lambda known: known or pulumi.UNKNOWN))
+        cidr = Pending("dummy", found.apply(lambda known: known or pulumi.UNKNOWN))
         return parsed.model_copy(
             update={"api": Api.model_construct(public=False, authorized=[cidr])}
         )

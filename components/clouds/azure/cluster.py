@@ -54,7 +54,7 @@ from warren.components.shared.inputs import (
     derive_setting,
     format_input,
 )
-from warren.components.shared.pending import is_placeholder
+from warren.components.shared.pending import is_plans_dummy
 from warren.components.shared.providers import find_provider_in_options
 from warren.components.state.claims import get_declarations
 from warren.components.state.later_lines import GrowingList
@@ -375,4 +375,4 @@ def _describe_network(arguments: AzureClusterArguments) -> AzureExistingNetwork 
 
 def _list_public_ranges(ranges: list[str]) -> list[str]:
     """Returns the ranges that AKS accepts as authorized ranges of its API."""
-    return [cidr for cidr in ranges if is_placeholder(cidr) or not is_private(cidr)]
+    return [cidr for cidr in ranges if is_plans_dummy(cidr) or not is_private(cidr)]

@@ -92,7 +92,7 @@ class GcpExistingVpc(pulumi.ComponentResource):
 
         if not args.lost:
             findings = args.ask("network", validate)
-            self.pods = self.pods or Pending("stand-in", args.ask("pods", find_pods))
+            self.pods = self.pods or Pending("dummy", args.ask("pods", find_pods))
         subnet = format_input(
             "projects/{}/regions/{}/subnetworks/{}", project, args.region, settings.subnet
         )

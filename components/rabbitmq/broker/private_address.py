@@ -11,7 +11,7 @@ from pulumi_kubernetes import core
 from warren.components.settings.models.clouds.aws.facts import AWS_PRIVATE_ADDRESSES
 from warren.components.settings.models.clouds.load_balancer import has_private_address
 from warren.components.shared.kubernetes.load_balancer import list_load_balancer_addresses
-from warren.components.shared.pending import is_placeholder
+from warren.components.shared.pending import is_plans_dummy
 from warren.components.state.deployed import read_broker_part
 from warren.components.state.resources import read_property
 
@@ -30,7 +30,7 @@ def warn_of_other_address(
     former = read_property(deployed, "status", "loadBalancer", "ingress", 0, "hostname")
 
     def warn(annotations: Mapping[str, str], addresses: list[str], host: str | None) -> None:
-        if addresses and has_private_address(annotations) and not is_placeholder(addresses):
+        if addresses and has_private_address(annotations) and not is_plans_dummy(addresses):
             for text in _list_problems(annotations, addresses, host, former):
                 pulumi.log.warn(f"The internal load balancer of {name} {text} ({_PAGE})", service)
 
@@ -55,7 +55,7 @@ def _list_problems(
             f"has the public address {own}. {_REFRESH}; otherwise replace the Service by "
             "`pulumi up --replace URN`"
         )
-    elif host is None or host in addresses or is_placeholder(host):
+    elif host is None or host in addresses or is_plans_dummy(host):
         return
     elif _is_other_private_address(annotations, addresses, host) or _is_name_by_aws(host):
         yield (

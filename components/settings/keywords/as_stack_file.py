@@ -48,7 +48,7 @@ class StackArguments:
         prefix: what the names of the component's regions begin with.
         names: the component's own names of keys, as `Wording` takes them.
         with_rules: whether the rules between sections run. They need to know the brokers.
-        unreported: the paths of stand-ins in the settings, whose errors only repeat others.
+        unreported: the paths of dummy values in the settings, whose errors only repeat others.
         implied: the paths in the settings whose last key the arguments leave out.
     """
 
@@ -69,7 +69,7 @@ class StackArguments:
         return Wording(self.component, self.names)
 
     def parse(self, arguments: Mapping[str, Any]) -> Settings:
-        """Returns the settings. They may contain stand-ins for Outputs.
+        """Returns the settings. They may contain dummy values for Outputs.
 
         Raises:
             ArgumentError: with each wrong argument and what to write instead.

@@ -11,7 +11,7 @@ from pydantic import TypeAdapter
 
 from warren.components.settings.keywords.validation import build_argument_error, refuse_arguments
 from warren.components.settings.models.external import AmqpUri
-from warren.components.shared.pending import is_placeholder
+from warren.components.shared.pending import is_plans_dummy
 
 _PARTS = ("uri", "user", "password", "vhost")
 _FORM = "amqps://USER:PASSWORD@HOST/VHOST"
@@ -44,7 +44,7 @@ def _parse_url(name: str, url: str | None) -> dict[str, str]:
         return build_argument_error("ExternalBroker", name, [("url", text)])
 
     try:
-        parts = urlsplit(_FORM if is_placeholder(url) else str(url).strip())
+        parts = urlsplit(_FORM if is_plans_dummy(url) else str(url).strip())
         address = f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}"
         TypeAdapter[str](AmqpUri).validate_python(address)
     except ValueError:

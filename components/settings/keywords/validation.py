@@ -25,7 +25,7 @@ from warren.components.settings.validation.model import (
     prefix_findings,
 )
 from warren.components.settings.validation.suggestions import suggest_similar
-from warren.components.shared.pending import Unresolved, is_placeholder
+from warren.components.shared.pending import Unresolved, is_plans_dummy
 
 type Validate[Parsed] = Callable[[Mapping[str, Any]], tuple[Parsed, Iterable[Finding]]]
 """Returns what it makes of the values, and what is wrong with them, by the arguments' paths."""
@@ -144,7 +144,7 @@ class _Arguments[Parsed]:
     def _accept_value(self, loc: Loc, unresolved: Unresolved, value: Any) -> Any:
         if self._values is None:
             return value  # the arguments were refused already
-        if is_placeholder(value):
+        if is_plans_dummy(value):
             return value
         if value is None:
             self._refuse([(loc, "its Output has no value; check the resource that it comes from")])

@@ -36,7 +36,7 @@ from warren.components.settings.values import (
     ObjectName,
     Seconds,
     duration_seconds,
-    make_stand_in_name,
+    make_dummy_name,
 )
 from warren.components.shared.pending import AcceptsOutput
 
@@ -66,7 +66,7 @@ class AuthorityArguments(Model):
         default="3650d",
         description="Lifetime of a new CA. Changing it replaces the CA, and all its certificates.",
     )
-    certificate: Annotated[CaCertificates, AcceptsOutput(make_stand_in_name)] | None = Field(
+    certificate: Annotated[CaCertificates, AcceptsOutput(make_dummy_name)] | None = Field(
         default=None, description="Certificate (PEM) of a root CA of your own, with `private_key`."
     )
 
@@ -208,8 +208,8 @@ ShovelLinkArguments = create_model(
 )
 
 _ExternalUri = cast("Any", Annotated[AmqpUri, AcceptsOutput("amqps://output-{}.invalid".format)])
-_ExternalName = cast("Any", Annotated[ObjectName, AcceptsOutput(make_stand_in_name)])
-_ExternalCa = cast("Any", Annotated[CaCertificates, AcceptsOutput(make_stand_in_name)])
+_ExternalName = cast("Any", Annotated[ObjectName, AcceptsOutput(make_dummy_name)])
+_ExternalCa = cast("Any", Annotated[CaCertificates, AcceptsOutput(make_dummy_name)])
 
 ExternalBrokerArguments = create_model(
     "ExternalBrokerArguments",

@@ -20,7 +20,7 @@ from warren.components.settings.values import (
     LabelKey,
     ObjectRefInput,
     TextInput,
-    make_stand_in_name,
+    make_dummy_name,
 )
 from warren.components.shared.pending import AcceptsOutput
 
@@ -33,7 +33,7 @@ _OTHER_CONTROLLERS = re.compile(
 class ManagementIngress(Model):
     """An Ingress for RabbitMQ's management UI, with TLS and from the given address ranges only."""
 
-    host: Annotated[DnsName, AcceptsOutput(make_stand_in_name)] = Field(
+    host: Annotated[DnsName, AcceptsOutput(make_dummy_name)] = Field(
         description="Host name of the management UI."
     )
     ingress_class: Label = Field(default="nginx", description="Ingress class.")
@@ -149,7 +149,7 @@ class Advertise(Model):
     """Address at which other regions and clients reach the brokers, if there is no load balancer."""
 
     host: Annotated[
-        str, AfterValidator(validate_advertised_host), AcceptsOutput(make_stand_in_name)
+        str, AfterValidator(validate_advertised_host), AcceptsOutput(make_dummy_name)
     ] = Field(description="IP address or DNS name, without scheme and port.")
     port: Annotated[int, Field(ge=1, le=65535)] = Field(
         default=AMQPS_PORT, description="AMQPS port."

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 from pydantic import Field
 
 from warren.components.settings.models.clouds.aws.backup import RoleArn
-from warren.components.settings.models.clouds.values import UUID_STAND_IN, accept_output
+from warren.components.settings.models.clouds.values import UUID_DUMMY, accept_output
 from warren.components.settings.models.receivers import Url
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import CaCertificates, Label, ObjectRef, StringFormat
@@ -75,7 +75,7 @@ class AzureAd(Model):
         Annotated[
             str,
             StringFormat(f"^{_UUID}$", "a client ID, which is a UUID", 36),
-            accept_output(UUID_STAND_IN),
+            accept_output(UUID_DUMMY),
         ]
         | None
     ) = Field(default=None, description="In its place: the client ID of your own managed identity.")

@@ -6,7 +6,7 @@ import ipaddress
 import itertools
 from collections.abc import Iterable
 
-from warren.components.shared.pending import is_placeholder
+from warren.components.shared.pending import is_plans_dummy
 
 EVERYWHERE = ("0.0.0.0/0", "::/0")
 
@@ -63,12 +63,12 @@ def has_overlap(ranges: Iterable[str], others: Iterable[str]) -> bool:
 
 
 def _parse_ranges(ranges: Iterable[str]) -> list[ipaddress.IPv4Network | ipaddress.IPv6Network]:
-    return [ipaddress.ip_network(item) for item in ranges if not is_placeholder(item)]
+    return [ipaddress.ip_network(item) for item in ranges if not is_plans_dummy(item)]
 
 
 def list_uncovered_ranges(ranges: Iterable[str], allowed: Iterable[str]) -> list[str]:
     """Returns the ranges that have an address outside all the allowed ones."""
-    ranges = [item for item in ranges if not is_placeholder(item)]
+    ranges = [item for item in ranges if not is_plans_dummy(item)]
     networks = _parse_ranges(allowed)
     joined = [
         *ipaddress.collapse_addresses(

@@ -13,7 +13,7 @@ import pulumi
 from pulumi_kubernetes import meta, networking
 
 from warren.components.shared.inputs import as_input_list, join_lists
-from warren.components.shared.pending import Pending, is_placeholder
+from warren.components.shared.pending import Pending, is_plans_dummy
 
 DNS_PORT = 53
 NODE_LOCAL_DNS = "169.254.0.0/16"
@@ -75,7 +75,7 @@ def _filter_subranges(cidr: pulumi.Input[str], ranges: Sequence[str]) -> list[st
     """Returns the ranges within `cidr`, since Kubernetes accepts no other exceptions. An Output here is an
     address that warren has reserved, and contains none.
     """
-    if not isinstance(cidr, str) or is_placeholder(cidr):
+    if not isinstance(cidr, str) or is_plans_dummy(cidr):
         return []
     outer = ipaddress.ip_network(cidr)
     return [

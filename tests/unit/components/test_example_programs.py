@@ -50,7 +50,7 @@ def test_no_resource_goes_to_the_ambient_login(file):
 
 
 @pytest.mark.parametrize("file", PROGRAMS, ids=lambda file: file.stem)
-def test_no_stand_in_for_an_output_reaches_a_resource(file):
+def test_no_dummy_for_an_output_reaches_a_resource(file):
     text = json.dumps([item.inputs for item in run(file.stem).resources])
     assert [
         word for word in ("240.0.", ".invalid", "output-", testing.UNKNOWN) if word in text

@@ -117,15 +117,15 @@ def test_outputs_give_the_resources_and_the_reference_of_plain_values(make):
 
 
 @each_program
-def test_a_preview_of_unknown_values_has_every_resource_and_no_stand_in(make, monkeypatch):
-    stand_ins, create = set(), Pending.__new__
+def test_a_preview_of_unknown_values_has_every_resource_and_no_dummy(make, monkeypatch):
+    dummies, create = set(), Pending.__new__
     monkeypatch.setattr(
-        Pending, "__new__", lambda cls, text, *more: stand_ins.add(text) or create(cls, text, *more)
+        Pending, "__new__", lambda cls, text, *more: dummies.add(text) or create(cls, text, *more)
     )
     stack = testing.run_program(lambda: make(lambda _: later(pulumi.UNKNOWN)), preview=True)
     text = json.dumps([item.inputs for item in stack.resources])
     assert [
-        item for item in stand_ins if item in text and ("output" in item or "240." in item)
+        item for item in dummies if item in text and ("output" in item or "240." in item)
     ] == []
     assert list_inputs(stack).keys() == list_inputs(run_plain(make)).keys()
     brokers = stack.find("StatefulSet")[0].inputs["spec"]

@@ -98,7 +98,7 @@ def _ask_program(project: Project, to: str) -> _Survivors:
 
 
 def _select_known_texts(values: Mapping[str, Any]) -> dict[str, str]:
-    """Leaves out secrets, unknown values, and the stand-ins for Outputs, which are subclasses of `str`."""
+    """Leaves out secrets, unknown values, and the dummy values for Outputs, which are subclasses of `str`."""
     return {
         key: value for key, value in values.items() if type(value) is str and not is_unknown(value)
     }

@@ -1,7 +1,7 @@
 """Describes all that a version of program and config registers, so that two versions can be compared.
 
 In an offline plan, passwords, certificates and addresses are unknown, and so is all that depends on them:
-definitions, checksums, allowed ranges. Here they have placeholders, which are equal in both versions if their
+definitions, checksums, allowed ranges. Here they have dummy values, which are equal in both versions if their
 inputs are. No network is used.
 """
 
@@ -64,8 +64,8 @@ _URI_PASSWORD = re.compile(r'(amqps?://[^:@/"]*):[^@/"]*@')
 """The password for an external cluster, in a URI of a shovel or upstream."""
 
 
-class PlaceholderHandler:
-    """Answers registrations with placeholders for outputs that other resources need; all others stay unknown.
+class DummyHandler:
+    """Answers registrations with dummy values for outputs that other resources need; all others stay unknown.
 
     Args:
         addresses: types of public addresses, and the output with the address.
@@ -75,14 +75,14 @@ class PlaceholderHandler:
         self._addresses = addresses
 
     def register(self, registration: Registration) -> RegistrationResult:
-        """Returns the inputs and the placeholders."""
+        """Returns the inputs and the dummy values."""
         if not registration.custom:
             return RegistrationResult("", {})
         if output := self._addresses.get(registration.type):
             return RegistrationResult(
                 "", {**registration.inputs, output: f"(address of {registration.name})"}
             )
-        return RegistrationResult("", {**registration.inputs, **_placeholder_outputs(registration)})
+        return RegistrationResult("", {**registration.inputs, **_dummy_outputs(registration)})
 
     def invoke(self, token: str, arguments: Properties) -> Properties:
         """Returns nothing, since providers are not called."""
@@ -90,7 +90,7 @@ class PlaceholderHandler:
         return {}
 
 
-def _placeholder_outputs(item: Registration) -> Properties:
+def _dummy_outputs(item: Registration) -> Properties:
     if item.type in _GENERATED:
         made_from = hashlib.sha256(json.dumps(item.inputs, sort_keys=True).encode()).hexdigest()
         return {
@@ -118,7 +118,7 @@ def describe_project(
         check_policies: whether to check the policies and the SDKs too.
     """
     find_violations = _load_policy_checker() if check_policies else None
-    result = run_program(project, PlaceholderHandler(addresses), dry_run=True)
+    result = run_program(project, DummyHandler(addresses), dry_run=True)
     violations = find_violations(result.registrations, project) if find_violations else None
     if project.section("regions") is None and result.declarations and result.declarations.clusters:
         described = describe_run(replace(result, outputs={}), salt)
@@ -136,7 +136,7 @@ def _read_settings(project: Project) -> Settings | None:
 
 
 def describe_run(result: ProgramRun, salt: str) -> dict[str, Any]:
-    """Describes a run that `PlaceholderHandler` has answered, without policy violations."""
+    """Describes a run that `DummyHandler` has answered, without policy violations."""
     outputs = cast("dict[str, Any]", mask_secrets(result.outputs))
     return {
         "resources": [

@@ -83,7 +83,7 @@ def _build_section(
 
 def _grouping_key(item: Difference) -> str:
     """Returns a key that is equal for differences that only differ in the region's name and digests."""
-    folded = _with_placeholders(item)
+    folded = _with_variables(item)
     changes = [(x.path, x.kind, x.old, x.new) for x in folded.changes]
     parts = [item.place == STACK_WIDE, item.kind, item.type, folded.name, [*item.reasons], changes]
     return json.dumps(parts, sort_keys=True, default=str)
@@ -94,7 +94,7 @@ def _merge_alike(alike: Sequence[Difference]) -> Difference:
     first, *others = alike
     if not others:
         return first
-    folded = _with_placeholders(first)
+    folded = _with_variables(first)
     changes = [
         change if all(item.changes[number] == change for item in others) else folded_change
         for number, (change, folded_change) in enumerate(
@@ -104,8 +104,8 @@ def _merge_alike(alike: Sequence[Difference]) -> Difference:
     return replace(folded, changes=changes)
 
 
-def _with_placeholders(item: Difference) -> Difference:
-    """Replaces the region's name (as a whole word) and digests by placeholders."""
+def _with_variables(item: Difference) -> Difference:
+    """Replaces the region's name (as a whole word) and digests by variables."""
     if item.place == STACK_WIDE:
         return item
     word = re.compile(rf"(?<![A-Za-z0-9]){re.escape(item.place)}(?![A-Za-z0-9])")

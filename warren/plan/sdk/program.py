@@ -154,7 +154,7 @@ def _run_in_event_loop(project: Project, monitor: Monitor, dry_run: bool) -> Non
         direct.connect_monitor(monitor, project, dry_run=dry_run)
         secrets = passwords.read_secrets(project, os.environ, needed=not dry_run)
         if dry_run:
-            secrets = {**passwords.list_own_placeholders(project), **secrets}
+            secrets = {**passwords.list_own_dummies(project), **secrets}
         pulumi.runtime.set_all_config({**project.runtime_config(), **secrets}, list(secrets))
         loop.run_until_complete(
             pulumi.runtime.run_in_stack(

@@ -13,7 +13,7 @@ from warren.setup.importing.known_keys import (
 )
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.placeholders import PLACEHOLDER_REASON, drop_placeholders
+from warren.setup.importing.variables import VARIABLE_REASON, drop_variables
 from warren.setup.importing.releases import Release, is_unknown_chart
 from warren.setup.importing.source import ImportSource
 from warren.values import mapping_at
@@ -27,14 +27,14 @@ def add_chart_user(
         note_unconverted_keys(mapping_at(release.values, "auth"), {"tls": ""}, "auth.", notes)
         return
     values, default = with_bitnami_keys(release)
-    # `convert` has noted the placeholders.
-    auth = drop_placeholders(values.get("auth") or {}, TEMPLATED, Notes())
+    # `convert` has noted the variables.
+    auth = drop_variables(values.get("auth") or {}, TEMPLATED, Notes())
     name = str(auth.get("username") or default)
     key = auth.get("existingSecretPasswordKey") or "rabbitmq-password"
     password = manifests.use_data("Secret", auth.get("existingPasswordSecret"), keys=[key]).get(key)
     login = {"password": str(given)} if (given := password or auth.get("password")) else {}
     if isinstance(auth.get("password"), dict | list):
-        notes.add_omission("auth.password", PLACEHOLDER_REASON)
+        notes.add_omission("auth.password", VARIABLE_REASON)
         login = {}
     users: list[JsonObject] = source.definitions.get("users", [])
     if declared := [user for user in users if user["name"] == name]:

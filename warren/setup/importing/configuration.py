@@ -22,7 +22,7 @@ from warren.setup.importing.logins import (
     is_unresolved,
 )
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.placeholders import PLACEHOLDER_REASON, is_placeholder
+from warren.setup.importing.variables import VARIABLE_REASON, is_variable
 from warren.setup.importing.sizes import to_quantity
 from warren.setup.importing.source import ImportSource
 
@@ -244,9 +244,9 @@ def _usable_keys(source: ImportSource, notes: Notes) -> dict[str, str]:
             notes.add_omission(
                 key, "it reads a variable of the old brokers' environment; write its value"
             )
-        elif is_unresolved(text) if key.startswith("auth_ldap.") else is_placeholder(text):
+        elif is_unresolved(text) if key.startswith("auth_ldap.") else is_variable(text):
             del keys[key]
-            notes.add_omission(key, PLACEHOLDER_REASON)
+            notes.add_omission(key, VARIABLE_REASON)
         elif FILE_KEY.search(key) and key.startswith("auth_"):
             del keys[key]
             notes.add_omission(

@@ -11,7 +11,7 @@ from pathlib import Path, PureWindowsPath
 
 from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
-from warren.setup.importing import configuration, helm, operators, placeholders, releases
+from warren.setup.importing import configuration, helm, operators, variables, releases
 from warren.setup.importing.chart_user import add_chart_user
 from warren.setup.importing.definitions import SECTIONS
 from warren.setup.importing.erlang_terms import refuse_erlang_terms
@@ -97,7 +97,7 @@ def read_files(paths: Sequence[Path], source: ImportSource, notes: Notes) -> lis
     # Only of files: in a running RabbitMQ, every name is a real one.
     for key, count in counts_before.items():
         if items := source.definitions.get(key):
-            items[count:] = list(placeholders.items_without_placeholders(key, items[count:], notes))
+            items[count:] = list(variables.items_without_variables(key, items[count:], notes))
     return [kind or "nothing of RabbitMQ's own" for kind in kinds]
 
 

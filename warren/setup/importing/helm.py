@@ -27,7 +27,7 @@ from warren.setup.importing.known_keys import (
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.parsing import refuse_deep_nesting
-from warren.setup.importing.placeholders import drop_placeholders
+from warren.setup.importing.variables import drop_variables
 from warren.setup.importing.releases import Release, is_unknown_chart, merge_values
 from warren.setup.importing.source import ImportSource
 from warren.setup.importing.templates import render_configuration, render_values
@@ -115,7 +115,7 @@ TEMPLATED = (
     "affinity", "topologySpreadConstraints", "extraEnvVars", "username", "password",
     "commonAnnotations", "podAnnotations", "commonLabels", "podLabels",
 )  # fmt: skip
-"""Keys whose placeholders are handled where they are converted."""
+"""Keys whose variables are handled where they are converted."""
 
 _SWITCHED_OFF = [(key, {"enabled": False}) for key in ("metrics", "ldap", "tls")]
 
@@ -149,7 +149,7 @@ def convert_release(
     given, username = with_bitnami_keys(release)
     # Templates refer to the chart's own keys.
     context = merge_values({**_DEFAULTS, "auth": {"username": username}}, release.values)
-    values = drop_placeholders(given, TEMPLATED, notes)
+    values = drop_variables(given, TEMPLATED, notes)
     source.advanced_config += str(given.get("advancedConfiguration") or "")
     if is_unknown_chart(release):
         context = release.values

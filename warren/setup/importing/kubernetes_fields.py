@@ -16,7 +16,7 @@ from warren.setup.importing.known_keys import (
     note_unconverted_keys,
 )
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.placeholders import is_placeholder
+from warren.setup.importing.variables import is_variable
 from warren.setup.importing.scraping import drop_unserved_targets
 from warren.values import mapping_at
 
@@ -182,7 +182,7 @@ def usable_entries(values: Any, path: str, setting: str, notes: Notes) -> JsonOb
             reason = (
                 "it looks like a secret; put it into a Kubernetes Secret: docs/rabbitmq.md#pods"
             )
-        elif "{{" in str(value) or (is_placeholder(value) and "$(" not in value):
+        elif "{{" in str(value) or (is_variable(value) and "$(" not in value):
             # Kubernetes itself expands $(NAME) in variables.
             reason = f"it is a template; write its value under {setting}"
         elif str(name).startswith("prometheus.io/"):

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 from warren.components.settings.validation.credentials import is_credential
 from warren.project.passwords import login_variable
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.placeholders import is_placeholder
+from warren.setup.importing.variables import is_variable
 from warren.setup.importing.source import ImportSource
 
 PRIVATE_RANGES = ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
@@ -33,8 +33,8 @@ _LDAP_VARIABLE = re.compile(
 
 
 def is_unresolved(text: str) -> bool:
-    """Returns whether a setting of LDAP has a placeholder that is not one of the backend's own."""
-    return is_placeholder(_LDAP_VARIABLE.sub("", text))
+    """Returns whether a setting of LDAP has a variable that is not one of the backend's own."""
+    return is_variable(_LDAP_VARIABLE.sub("", text))
 
 
 def drop_unused_passwords(source: ImportSource, notes: Notes) -> None:

@@ -10,7 +10,7 @@ from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
 from warren.setup.importing.known_keys import mark_as_carried, note_unconverted_keys
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.placeholders import is_placeholder
+from warren.setup.importing.variables import is_variable
 from warren.values import mapping_at
 
 _CLUSTER = "RabbitmqCluster"
@@ -86,7 +86,7 @@ class Manifests:
         data = mapping_at(manifest, "data")
         if kind == "Secret":
             data = {
-                key: value if is_placeholder(value) else base64.b64decode(value).decode()
+                key: value if is_variable(value) else base64.b64decode(value).decode()
                 for key, value in data.items()
             }
         return data | mapping_at(manifest, "stringData")

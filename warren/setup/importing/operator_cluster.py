@@ -9,7 +9,7 @@ from warren.setup.importing.known_keys import note_replaced_values, note_unconve
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.operator_cluster_keys import CLAIM_KEYS, CLUSTER_KEYS, CONTAINER_KEYS
-from warren.setup.importing.placeholders import drop_placeholders
+from warren.setup.importing.variables import drop_variables
 from warren.setup.importing.releases import merge_values
 from warren.setup.importing.source import ImportSource
 from warren.values import mapping_at
@@ -36,7 +36,7 @@ def convert_cluster(
     """Adds a RabbitmqCluster to `source`; `file` is its file's name in errors."""
     source.is_of_operator = True
     metadata = mapping_at(cluster, "metadata")
-    spec = drop_placeholders(
+    spec = drop_variables(
         cluster.get("spec") or {}, ("additionalConfig", "override", "affinity"), notes
     )
     source.advanced_config += str(
@@ -126,9 +126,9 @@ def _convert_service_override(
 ) -> None:
     service = mapping_at(spec, "override", "service")
     path = "override.service.spec."
-    given = drop_placeholders(mapping_at(service, "spec"), (), notes, path)
+    given = drop_variables(mapping_at(service, "spec"), (), notes, path)
     annotations = mapping_at(service, "metadata", "annotations")
-    given["annotations"] = drop_placeholders(
+    given["annotations"] = drop_variables(
         annotations, (), notes, "override.service.metadata.annotations."
     )
     services.convert_service(given, source.broker, notes, {"ports": services.PORT_KEYS}, path)
@@ -151,7 +151,7 @@ def _convert_claim_templates(stateful_set: JsonObject, source: ImportSource, not
                 path, "a broker has one volume; add this one's size to broker.storage"
             )
             continue
-        spec = drop_placeholders(mapping_at(claim, "spec"), (), notes, f"{path}.spec.")
+        spec = drop_variables(mapping_at(claim, "spec"), (), notes, f"{path}.spec.")
         if size := mapping_at(spec, "resources", "requests").get("storage"):
             source.broker["storage"] = str(size)
         source.storage_class = spec.get("storageClassName") or source.storage_class

@@ -10,7 +10,7 @@ from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.configuration import DEFINITIONS_PATH_KEYS
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.placeholders import is_placeholder
+from warren.setup.importing.variables import is_variable
 from warren.setup.importing.source import ImportSource
 from warren.setup.importing.users import parse_tags
 from warren.values import mapping_at
@@ -22,7 +22,7 @@ _DEFAULT_USER = "default-user"
 def read_username(secret: JsonObject) -> str:
     """Returns the user name in a Secret's entries; empty if it is missing or encrypted."""
     name = secret.get("username") or ""
-    return "" if is_placeholder(name) else str(name)
+    return "" if is_variable(name) else str(name)
 
 
 def complete_users(

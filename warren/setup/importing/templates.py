@@ -1,6 +1,6 @@
 """Renders the part of Helm's templates that needs only the chart's values: `{{ .Values.auth.username }}`.
 
-All other actions stay in the text, where `placeholders` finds them.
+All other actions stay in the text, where `variables` finds them.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import Any
 
 from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.placeholders import PLACEHOLDER_REASON
+from warren.setup.importing.variables import VARIABLE_REASON
 
 _VALUE = re.compile(r"\{\{-?\s*\$?\.Values\.([\w.]+)\s*(\|\s*(?:quote|toJson)\s*)?-?\}\}")
 _BLOCK = re.compile(r"\{\{-?\s*(if|range|with|else|end)\b([^{}]*?)-?\}\}")
@@ -50,7 +50,7 @@ def render_configuration(text: str, values: JsonObject, values_key: str, notes: 
             continue
         if actions or None in before or "{{" in key:
             named = re.fullmatch(r"[\w.-]+", key) and "=" in setting
-            notes.add_omission(key if named else f"{values_key}, line {number}", PLACEHOLDER_REASON)
+            notes.add_omission(key if named else f"{values_key}, line {number}", VARIABLE_REASON)
         else:
             lines[-1] = setting
     return "\n".join(lines)

@@ -26,7 +26,7 @@ class WrittenRegion:
     cluster_name: str = ""
 
     def read_text(self, key: str) -> str:
-        """Returns a setting, or a placeholder in capitals if the setting is missing or encrypted."""
+        """Returns a setting, or a variable in capitals if the setting is missing or encrypted."""
         value = self.settings.get(key)
         return value if isinstance(value, str) and value else key.upper()
 

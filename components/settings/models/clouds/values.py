@@ -8,7 +8,7 @@ from typing import Annotated
 from pydantic import AfterValidator, Field
 from pydantic_core import PydanticCustomError
 
-from warren.components.settings.values import Ipv4Cidr, StringFormat, make_stand_in_range
+from warren.components.settings.values import Ipv4Cidr, StringFormat, make_dummy_range
 from warren.components.shared.pending import AcceptsListOutput, AcceptsOutput, Pending
 
 MIN_API_PREFIX_LENGTH = 8
@@ -55,13 +55,13 @@ def _validate_network_size(value: str) -> str:
     return value
 
 
-def make_stand_in_network(number: int) -> str:
+def make_dummy_network(number: int) -> str:
     """Returns a /16 from the block that no network uses (RFC 1112), so that it overlaps no other range."""
     return str(ipaddress.IPv4Network((0xF4000000 + (number << 12), 16), strict=False))
 
 
 def accept_output(template: str) -> AcceptsOutput:
-    """Lets a string be an Output, whose stand-in is the template with a number."""
+    """Lets a string be an Output, whose dummy value is the template with a number."""
     return AcceptsOutput(template.format)
 
 
@@ -75,21 +75,21 @@ def is_list_output(values: list[str]) -> bool:
     return any(isinstance(item, Pending) and item.position is not None for item in values)
 
 
-_NETWORK_OUTPUT = AcceptsOutput(make_stand_in_network)
+_NETWORK_OUTPUT = AcceptsOutput(make_dummy_network)
 Ipv4CidrInput = Annotated[Ipv4Cidr, _NETWORK_OUTPUT]
 PlainPrivateCidr = Annotated[Ipv4Cidr, AfterValidator(_require_private)]
 PrivateCidr = Annotated[PlainPrivateCidr, _NETWORK_OUTPUT]
 NetworkCidr = Annotated[PlainPrivateCidr, AfterValidator(_validate_network_size), _NETWORK_OUTPUT]
 AuthorizedCidr = Annotated[
-    Ipv4Cidr, AfterValidator(_refuse_public_range), AcceptsOutput(make_stand_in_range)
+    Ipv4Cidr, AfterValidator(_refuse_public_range), AcceptsOutput(make_dummy_range)
 ]
 AuthorizedCidrs = Annotated[
-    list[AuthorizedCidr], Field(min_length=1, max_length=40), AcceptsListOutput(make_stand_in_range)
+    list[AuthorizedCidr], Field(min_length=1, max_length=40), AcceptsListOutput(make_dummy_range)
 ]
 EgressCidrs = Annotated[
-    list[Annotated[Ipv4Cidr, AcceptsOutput(make_stand_in_range)]],
+    list[Annotated[Ipv4Cidr, AcceptsOutput(make_dummy_range)]],
     Field(min_length=1, max_length=40),
-    AcceptsListOutput(make_stand_in_range),
+    AcceptsListOutput(make_dummy_range),
 ]
 
 
@@ -105,12 +105,12 @@ def require_quoted_digits(value: object) -> object:
     return value
 
 
-UUID_STAND_IN = "ffffffff-0000-4000-8000-{:012x}"
+UUID_DUMMY = "ffffffff-0000-4000-8000-{:012x}"
 Uuid = Annotated[
     str,
     StringFormat(
         r"^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
         "a UUID in lower case; write for example 00000000-0000-4000-8000-000000000001",
     ),
-    accept_output(UUID_STAND_IN),
+    accept_output(UUID_DUMMY),
 ]

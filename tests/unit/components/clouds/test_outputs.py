@@ -226,12 +226,12 @@ def test_outputs_register_the_same_inputs_as_plain_values(sample, whole_lists):
 
 @each_sample
 @pytest.mark.parametrize("whole_lists", [False, True], ids=["items", "lists"])
-def test_a_preview_of_unknown_values_has_every_resource_and_no_stand_in(
+def test_a_preview_of_unknown_values_has_every_resource_and_no_dummy(
     sample, whole_lists, monkeypatch
 ):
-    stand_ins, create = set(), Pending.__new__
+    dummies, create = set(), Pending.__new__
     monkeypatch.setattr(
-        Pending, "__new__", lambda cls, text, *more: stand_ins.add(text) or create(cls, text, *more)
+        Pending, "__new__", lambda cls, text, *more: dummies.add(text) or create(cls, text, *more)
     )
 
     def program():
@@ -241,8 +241,8 @@ def test_a_preview_of_unknown_values_has_every_resource_and_no_stand_in(
     result = run(program, preview=True, found=LOOKUPS)
     text = json.dumps([*describe(result), *result.recording.by_urn()])
     assert UNKNOWN in text
-    assert stand_ins
-    assert [item for item in stand_ins if item in text] == []
+    assert dummies
+    assert [item for item in dummies if item in text] == []
     planned = Counter(item.type for item in result.recording.resources)
     types = Counter(json.loads(item)[0] for item in describe_plain(sample).elements())
     assert planned == {x: y for x, y in types.items() if ":get" not in x and ":list" not in x}
@@ -292,7 +292,7 @@ def test_one_output_for_the_ranges_of_a_private_eks_api_is_refused():
         ("gcp", "project", "us-west1"),
     ],
 )
-def test_a_managed_bucket_is_not_named_after_a_stand_in(cloud, key, place):
+def test_a_managed_bucket_is_not_named_after_a_dummy(cloud, key, place):
     backup = {"to": {"managed": {cloud: place}}, "image": f"restic/restic:1@sha256:{'0' * 64}"}
 
     def validate(given):

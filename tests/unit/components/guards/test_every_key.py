@@ -36,7 +36,7 @@ from warren.components.settings.models.clouds import registry
 from warren.components.shared.engine_protocol import READ_STATE
 from warren.components.state.deployed import DeployedState
 from warren.plan.comparison.compare import Comparison, compare_descriptions
-from warren.plan.comparison.description import PlaceholderHandler, describe_run
+from warren.plan.comparison.description import DummyHandler, describe_run
 from warren.plan.offline import PlanHandler
 from warren.plan.sdk.program import run_program
 from warren.plan.state import StateEntry
@@ -76,7 +76,7 @@ def plan_stack(stack: Json) -> Planned:
 @cache
 def _plan_once(stack: str) -> Planned:
     result = run_program(
-        make_project(json.loads(stack)), PlaceholderHandler(registry.address_types()), dry_run=True
+        make_project(json.loads(stack)), DummyHandler(registry.address_types()), dry_run=True
     )
     entries = {
         one.urn: StateEntry(

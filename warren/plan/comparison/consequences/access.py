@@ -59,7 +59,7 @@ def _has_public_range(values: list[str] | None) -> bool:
         try:
             networks.append(str(ipaddress.ip_network(value, strict=False)))
         except ValueError:
-            continue  # a placeholder for an unknown address
+            continue  # a dummy value for an unknown address
     return ranges_of_everybody(networks)
 
 

@@ -20,16 +20,16 @@ VpcId = Annotated[
     StringFormat(f"^vpc-{_ID}$", "a VPC's ID; write for example vpc-0123456789abcdef0"),
     accept_output("vpc-fffffffff{:08x}"),
 ]
-_SUBNET_STAND_IN = "subnet-fffffffff{:08x}"
+_SUBNET_DUMMY = "subnet-fffffffff{:08x}"
 SubnetId = Annotated[
     str,
     StringFormat(f"^subnet-{_ID}$", "a subnet's ID; write for example subnet-0123456789abcdef0"),
-    accept_output(_SUBNET_STAND_IN),
+    accept_output(_SUBNET_DUMMY),
 ]
 Subnets = Annotated[
     list[SubnetId],
     Field(min_length=ZONES, max_length=ZONES),
-    AcceptsListOutput(_SUBNET_STAND_IN.format, ZONES),
+    AcceptsListOutput(_SUBNET_DUMMY.format, ZONES),
 ]
 
 

@@ -45,9 +45,9 @@ from warren.components.settings.values import StringFormat
 from warren.components.shared.pending import AcceptsListOutput
 
 _GROUP = r"^/subscriptions/[^/]+/resource[Gg]roups/[^/]+/providers"
-_GROUP_STAND_IN = "/subscriptions/stand-in/resourceGroups/stand-in/providers"
-_SUBNET_STAND_IN = (
-    f"{_GROUP_STAND_IN}/Microsoft.Network/virtualNetworks/stand-in/subnets/output-{{}}"
+_GROUP_DUMMY = "/subscriptions/dummy/resourceGroups/dummy/providers"
+_SUBNET_DUMMY = (
+    f"{_GROUP_DUMMY}/Microsoft.Network/virtualNetworks/dummy/subnets/output-{{}}"
 )
 SubnetId = Annotated[
     str,
@@ -56,7 +56,7 @@ SubnetId = Annotated[
         "a subnet's ID; write the subnet's id, not its name",
         1024,
     ),
-    accept_output(_SUBNET_STAND_IN),
+    accept_output(_SUBNET_DUMMY),
 ]
 DiskEncryptionSetId = Annotated[
     str,
@@ -65,7 +65,7 @@ DiskEncryptionSetId = Annotated[
         "a disk encryption set's ID; write its id, not that of its key",
         1024,
     ),
-    accept_output(f"{_GROUP_STAND_IN}/Microsoft.Compute/diskEncryptionSets/output-{{}}"),
+    accept_output(f"{_GROUP_DUMMY}/Microsoft.Compute/diskEncryptionSets/output-{{}}"),
 ]
 
 
@@ -101,7 +101,7 @@ class AzureClusterArguments(AksSettings):
         "provider that you pass.",
     )
     subnet_ids: (
-        Annotated[list[SubnetId], AcceptsListOutput(_SUBNET_STAND_IN.format, ZONES)] | None
+        Annotated[list[SubnetId], AcceptsListOutput(_SUBNET_DUMMY.format, ZONES)] | None
     ) = Field(
         default=None,
         description="IDs of the nodes' subnets in your virtual network: one for all zones, or three for "

@@ -14,7 +14,7 @@ from warren.components.settings.models.clouds.object_storage import (
     Repository,
     require_format,
 )
-from warren.components.settings.models.clouds.values import UUID_STAND_IN, accept_output
+from warren.components.settings.models.clouds.values import UUID_DUMMY, accept_output
 
 CONTAINER = "backups"
 """The container in a managed storage account."""
@@ -35,7 +35,7 @@ class AzureBlob(ObjectStorage):
     client_id: Annotated[
         str,
         require_format("[0-9A-Fa-f-]{36}", "the identity's client ID, a UUID"),
-        accept_output(UUID_STAND_IN),
+        accept_output(UUID_DUMMY),
     ] = Field(description="Client ID of the managed identity, for Microsoft Entra Workload ID.")
     endpoint_suffix: (
         Literal["core.windows.net", "core.chinacloudapi.cn", "core.usgovcloudapi.net"] | None

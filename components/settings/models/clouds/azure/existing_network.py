@@ -14,16 +14,16 @@ from warren.components.settings.validation.model import Finding, find_duplicates
 from warren.components.settings.values import StringFormat
 from warren.components.shared.pending import AcceptsListOutput
 
-_STAND_IN = "output-{}"
+_DUMMY = "output-{}"
 GroupName = Annotated[
     str,
     StringFormat(r"^[-\w.()]*[-\w()]$", "a resource group's name; write the name, not the ID"),
-    accept_output(_STAND_IN),
+    accept_output(_DUMMY),
 ]
 Name = Annotated[
     str,
     StringFormat(r"^[A-Za-z0-9]([-\w.]{0,78}\w)?$", "a name in Azure; write the name, not the ID"),
-    accept_output(_STAND_IN),
+    accept_output(_DUMMY),
 ]
 Outbound = Literal["userAssignedNATGateway", "userDefinedRouting"]
 
@@ -33,7 +33,7 @@ class AzureExistingNetwork(ExistingNetwork):
 
     resource_group: GroupName = Field(description="Resource group of the virtual network.")
     virtual_network: Name = Field(description="Name of the virtual network.")
-    subnets: Annotated[list[Name], AcceptsListOutput(_STAND_IN.format, ZONES)] = Field(
+    subnets: Annotated[list[Name], AcceptsListOutput(_DUMMY.format, ZONES)] = Field(
         description="Names of the nodes' subnets: one for all zones, or three for zones 1, 2 and 3."
     )
     outbound_type: Outbound = Field(

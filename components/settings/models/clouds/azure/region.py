@@ -38,7 +38,7 @@ from warren.components.settings.models.clouds.load_balancer import (
     is_public_load_balancer,
 )
 from warren.components.settings.models.clouds.values import (
-    UUID_STAND_IN,
+    UUID_DUMMY,
     NetworkCidr,
     PrivateCidr,
     Uuid,
@@ -200,7 +200,7 @@ class AksSettings(ClusterSettings):
     )
     maintenance: Maintenance = Field(default_factory=Maintenance, description="Upgrade window.")
     admin_groups: Annotated[
-        list[Uuid], Field(min_length=1), AcceptsListOutput(UUID_STAND_IN.format)
+        list[Uuid], Field(min_length=1), AcceptsListOutput(UUID_DUMMY.format)
     ] = Field(
         description="Object IDs of the Entra groups that administer the cluster. The deploying identity "
         "has to be in one of them.",

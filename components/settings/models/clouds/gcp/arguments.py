@@ -44,14 +44,14 @@ NetworkId = Annotated[
     StringFormat(
         rf"{_PROJECT}/global/networks/[^/]+$", "a VPC network's ID; write its id, not its name"
     ),
-    accept_output("projects/stand-in/global/networks/output-{}"),
+    accept_output("projects/dummy/global/networks/output-{}"),
 ]
 SubnetId = Annotated[
     str,
     StringFormat(
         rf"{_PROJECT}/regions/[^/]+/subnetworks/[^/]+$", "a subnet's ID; write its id, not its name"
     ),
-    accept_output("projects/stand-in/regions/stand-in/subnetworks/output-{}"),
+    accept_output("projects/dummy/regions/dummy/subnetworks/output-{}"),
 ]
 CryptoKeyId = Annotated[
     str,
@@ -60,7 +60,7 @@ CryptoKeyId = Annotated[
         "a Cloud KMS key's ID; write its id, not its name",
         1024,
     ),
-    accept_output("projects/stand-in/locations/stand-in/keyRings/stand-in/cryptoKeys/output-{}"),
+    accept_output("projects/dummy/locations/dummy/keyRings/dummy/cryptoKeys/output-{}"),
 ]
 
 

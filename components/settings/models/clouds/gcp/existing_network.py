@@ -14,7 +14,7 @@ from warren.components.settings.models.clouds.values import (
     Ipv4CidrInput,
     PlainPrivateCidr,
     accept_output,
-    make_stand_in_network,
+    make_dummy_network,
 )
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import StringFormat
@@ -41,7 +41,7 @@ Name = Annotated[
 ControlPlane = Annotated[
     Annotated[
         PlainPrivateCidr,
-        AcceptsOutput(lambda number: make_stand_in_network(number).replace("/16", "/28")),
+        AcceptsOutput(lambda number: make_dummy_network(number).replace("/16", "/28")),
     ]
     | None,
     Field(

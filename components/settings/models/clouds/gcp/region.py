@@ -78,7 +78,7 @@ GcpPrincipal = Annotated[
         "an email address without a prefix; write for example read@example.iam.gserviceaccount.com",
         254,
     ),
-    accept_output("output-{}@stand-in.invalid"),
+    accept_output("output-{}@dummy.invalid"),
 ]
 
 

@@ -8,7 +8,7 @@ import yaml
 
 from tests.unit.warren.setup.importing.brought_files import VALUES, Import, manifest
 from warren.errors import WarrenError
-from warren.setup.importing.placeholders import is_placeholder
+from warren.setup.importing.variables import is_variable
 
 
 def flux(name="mq", chart="rabbitmq", **spec):
@@ -100,7 +100,7 @@ def test_only_the_lines_of_a_template_that_cant_be_rendered_are_left_out(write):
 
 
 @pytest.mark.parametrize(
-    "placeholder",
+    "variable",
     [
         "{{ .Values.other }}",
         "${RABBITMQ_PASSWORD}",
@@ -113,17 +113,17 @@ def test_only_the_lines_of_a_template_that_cant_be_rendered_are_left_out(write):
         "ENC[AES256_GCM,data:abc=,type:str]",
     ],
 )
-def test_a_placeholder_becomes_no_name_and_no_password(write, placeholder):
-    values = {"auth": {"username": "shop", "password": placeholder}}
-    found = Import(write({**values, "persistence": {"storageClass": placeholder}}))
+def test_a_variable_becomes_no_name_and_no_password(write, variable):
+    values = {"auth": {"username": "shop", "password": variable}}
+    found = Import(write({**values, "persistence": {"storageClass": variable}}))
     assert ([*found.users], found.passwords) == (["shop"], {})
     assert found.left_out.keys() == {"the password of 'shop'", "persistence.storageClass"}
-    named = {"users": [{"name": placeholder, "password": "a"}], "queues": [{"name": placeholder}]}
+    named = {"users": [{"name": variable, "password": "a"}], "queues": [{"name": variable}]}
     found = Import(write(json.dumps(named), name="definitions.json"))
     assert (found.users, found.vhosts, len(found.left_out)) == ({}, {}, 2)
 
 
-def test_a_placeholder_in_rabbitmq_conf_is_no_password(write):
+def test_a_variable_in_rabbitmq_conf_is_no_password(write):
     found = Import(write("default_user = shop\ndefault_pass = {{ mq_password }}", name="a.conf.j2"))
     assert ([*found.users], found.passwords) == (["shop"], {})
 
@@ -131,8 +131,8 @@ def test_a_placeholder_in_rabbitmq_conf_is_no_password(write):
 @pytest.mark.parametrize(
     "text", ["pa$$w{rd}", "^{username}-.*$", "^((a|b))$", "$SYS", "a<b>c", "#"]
 )
-def test_passwords_and_patterns_with_odd_signs_are_no_placeholders(text):
-    assert not is_placeholder(text)
+def test_passwords_and_patterns_with_odd_signs_are_no_variables(text):
+    assert not is_variable(text)
 
 
 def test_values_of_cloudpirates_are_read():
@@ -258,7 +258,7 @@ def test_missing_values_and_a_second_rabbitmq_are_named(write):
     assert found.left_out.keys() == {"values of Secret 's'", "release 'other'"}
 
 
-def test_an_unquoted_action_of_helmfile_is_a_placeholder(write):
+def test_an_unquoted_action_of_helmfile_is_a_variable(write):
     text = 'replicaCount: 3\nauth:\n  password: {{ requiredEnv "PASSWORD" | quote }}\n'
     found = Import(write(text, name="values.yaml.gotmpl"))
     assert (found.broker["replicas"], found.passwords) == (3, {})

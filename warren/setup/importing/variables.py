@@ -23,30 +23,30 @@ _WHOLE = re.compile(
     re.DOTALL,
 )
 
-PLACEHOLDER_REASON = (
+VARIABLE_REASON = (
     "it is a template, a variable or a reference to a secret store, which warren can't resolve"
 )
 
 _PASSWORDS = ("password", "password_hash")
 
 
-def is_placeholder(value: Any) -> bool:
+def is_variable(value: Any) -> bool:
     """Returns whether a value is a template, a variable or a reference to a secret store."""
     return isinstance(value, str) and bool(
         _ANYWHERE.search(value) or _WHOLE.fullmatch(value.strip())
     )
 
 
-def items_without_placeholders(
+def items_without_variables(
     section: str, items: list[JsonObject], notes: Notes
 ) -> Iterator[JsonObject]:
-    """Yields the items of a section of definitions that have no placeholder. A user only loses its
+    """Yields the items of a section of definitions that have no variable. A user only loses its
     password."""
     for item in items:
         name = str(item.get("name") or item.get("user") or item.get("source"))[:60]
-        unresolved = [key for key, value in item.items() if _has_placeholder(value)]
+        unresolved = [key for key, value in item.items() if _has_variable(value)]
         if section == "users" and unresolved and set(unresolved) <= set(_PASSWORDS):
-            notes.add_omission(f"the password of '{name}'", PLACEHOLDER_REASON)
+            notes.add_omission(f"the password of '{name}'", VARIABLE_REASON)
             yield {key: value for key, value in item.items() if key not in unresolved}
         elif unresolved:
             notes.add_omission(
@@ -57,22 +57,22 @@ def items_without_placeholders(
             yield item
 
 
-def drop_placeholders(
+def drop_variables(
     values: JsonObject, skipped: Collection[str], notes: Notes, path: str = ""
 ) -> JsonObject:
-    """Returns a chart's values without those that have placeholders, except under the `skipped` keys."""
+    """Returns a chart's values without those that have variables, except under the `skipped` keys."""
     resolved: JsonObject = {}
     for key, value in values.items():
         if key not in skipped and isinstance(value, dict):
-            resolved[key] = drop_placeholders(value, skipped, notes, f"{path}{key}.")
-        elif key not in skipped and _has_placeholder(value):
-            notes.add_omission(f"{path}{key}", PLACEHOLDER_REASON)
+            resolved[key] = drop_variables(value, skipped, notes, f"{path}{key}.")
+        elif key not in skipped and _has_variable(value):
+            notes.add_omission(f"{path}{key}", VARIABLE_REASON)
         else:
             resolved[key] = value
     return resolved
 
 
-def _has_placeholder(value: Any) -> bool:
+def _has_variable(value: Any) -> bool:
     if isinstance(value, dict):
-        return any(map(_has_placeholder, (*value, *value.values())))
-    return any(map(_has_placeholder, value)) if isinstance(value, list) else is_placeholder(value)
+        return any(map(_has_variable, (*value, *value.values())))
+    return any(map(_has_variable, value)) if isinstance(value, list) else is_variable(value)

@@ -6,7 +6,7 @@ import yaml
 from warren import testing
 from warren.components import program
 from warren.components.settings import SettingsError, parse
-from warren.components.settings.rules.placeholders import find_fatal_placeholders
+from warren.components.settings.rules.samples import find_fatal_samples
 from warren.components.state.deployed import DeployedState
 from warren.components.state.resources import ESTATE
 from warren.setup.new_project.files import read_sample_stack
@@ -21,11 +21,11 @@ def read_config(text):
 
 def list_fatal_keys(text):
     own = {k[len("warren:") :]: v for k, v in read_config(text).items() if k.startswith("warren:")}
-    return {".".join(loc) for loc, _ in find_fatal_placeholders(parse(own, "prod"))}
+    return {".".join(loc) for loc, _ in find_fatal_samples(parse(own, "prod"))}
 
 
 @pytest.mark.parametrize("cloud", ["aws", "azure", "gcp", "existing"])
-def test_a_samples_fatal_placeholders_are_named_until_they_are_replaced(cloud):
+def test_a_samples_fatal_values_are_named_until_they_are_replaced(cloud):
     text = read_sample_stack(cloud, "prod")
     assert list_fatal_keys(text) == IMAGES | ({"naming.image"} if cloud == "existing" else APIS)
     replaced = text.replace("0" * 64, "1" * 64).replace("/26]", "/26, 192.0.2.7/32]")

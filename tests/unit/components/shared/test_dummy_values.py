@@ -6,25 +6,25 @@ import pulumi
 import pulumi_tls as tls
 
 from warren import testing
-from warren.components.shared.pending import is_placeholder
-from warren.plan.comparison.description import PlaceholderHandler
+from warren.components.shared.pending import is_plans_dummy
+from warren.plan.comparison.description import DummyHandler
 from warren.project.passwords import UNKNOWN
 
 
 def describe(type_):
     registration = SimpleNamespace(custom=True, type=type_, name="east", inputs={})
-    return PlaceholderHandler({"cloud:Address": "ip"}).register(registration).outputs
+    return DummyHandler({"cloud:Address": "ip"}).register(registration).outputs
 
 
-def test_placeholders_of_a_comparison_are_recognized():
+def test_dummy_values_of_a_comparison_are_recognized():
     (ingress,) = describe("kubernetes:core/v1:Service")["status"]["loadBalancer"]["ingress"]
-    assert is_placeholder(ingress["ip"])
-    assert is_placeholder(describe("cloud:Address")["ip"] + "/32")
-    assert is_placeholder(describe("tls:index/selfSignedCert:SelfSignedCert")["certPem"])
+    assert is_plans_dummy(ingress["ip"])
+    assert is_plans_dummy(describe("cloud:Address")["ip"] + "/32")
+    assert is_plans_dummy(describe("tls:index/selfSignedCert:SelfSignedCert")["certPem"])
 
 
 def test_password_of_an_offline_plan_is_recognized():
-    assert is_placeholder(UNKNOWN)
+    assert is_plans_dummy(UNKNOWN)
 
 
 def test_certificate_of_the_mocks_is_recognized():
@@ -34,4 +34,4 @@ def test_certificate_of_the_mocks_is_recognized():
         )
         pulumi.export("certificate", certificate.cert_pem)
 
-    assert is_placeholder(testing.run_program(program).outputs["certificate"])
+    assert is_plans_dummy(testing.run_program(program).outputs["certificate"])

@@ -1,4 +1,4 @@
-"""Finds the placeholders of the sample stack files that a team has not replaced."""
+"""Finds the sample values of new stack files that a team has not replaced."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ _OPERATORS = "203.0.113.0/26"
 _RANGES = (_OPERATORS, "198.51.100.0/24", "192.0.2.0/24", "192.0.2.0/25", "192.0.2.128/25")
 
 
-def find_fatal_placeholders(settings: Settings) -> Iterator[Finding]:
-    """Reports the placeholders with which a first deployment fails, after it has built the clusters."""
+def find_fatal_samples(settings: Settings) -> Iterator[Finding]:
+    """Reports the sample values with which a first deployment fails, after it has built the clusters."""
     yield from report_sample_digests(_list_texts(settings))
     for name, region in settings.regions.items():
         values = region.model_dump(include={"api", "network"})
