@@ -119,7 +119,7 @@ class Repository:
         self.run(
             "export PIP_COMPILE=false && python -m venv ../tool\n"
             f"../tool/bin/pip install --quiet '{wheel}'\n"
-            'pulumi new "$(../tool/bin/warren template --to ../template)" --yes\n'
+            'pulumi new "$(../tool/bin/warren template --stack-file --to ../template)" --yes\n'
             "rm -r ../tool ../template ../wheel"
         )
 

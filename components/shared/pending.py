@@ -1,7 +1,7 @@
 """Lets a setting be another resource's Output, whose value is not known when the settings are validated.
 
-Such a setting holds a `Pending`: a valid dummy value for the rules, with the Output that resources get instead
-(`components/shared/inputs.py`). All rules run again when the value is known
+Such a setting holds a `Pending`: a valid dummy value for the rules, with the Output that resources get
+instead (`components/shared/inputs.py`). All rules run again when the value is known
 (`components/settings/keywords/validation.py`).
 """
 

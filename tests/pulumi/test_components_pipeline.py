@@ -31,9 +31,7 @@ def start_project(base, site):
     shutil.copy(site.directory / "kubeconfig", repository.project / ".warren")
     repository.secrets["KUBECONFIG_TEXT"] = (site.directory / "kubeconfig").read_text()
     repository.runner.variables["STACKS"] = '["prod"]'
-    repository.init_project(
-        "--components --stack prod --region east=east --region west=west --allow 10.0.0.0/8"
-    )
+    repository.init_project("--stack prod --region east=east --region west=west --allow 10.0.0.0/8")
     file = repository.project / "Pulumi.prod.yaml"
     document = yaml.safe_load(file.read_text())
     for region in document["config"]["mq:regions"].values():
@@ -46,7 +44,7 @@ def start_project(base, site):
     edit_program(
         repository,
         "    users=",
-        '    passwords={"producer": config.require_secret("password")},\n    users=',
+        '    passwords={"shop": config.require_secret("password")},\n    users=',
     )
     repository.push()
     return repository
@@ -65,14 +63,14 @@ def test_a_pull_request_gets_a_plan_and_the_workflows_deploy_and_fail_over(start
 
     assert "HEALTHY" in repository.deploy().find_step("Show the regions").output
     users = json.loads(repository.run("pulumi stack output credentials --json --show-secrets"))
-    assert users["east"]["producer"]["password"] == "of the producer"
-    publish(users["east"]["producer"], "east", "orders", "a", bodies := name_messages("early"))
+    assert users["east"]["shop"]["password"] == "of the producer"
+    publish(users["east"]["shop"], "east", "orders", "a", bodies := name_messages("early"))
     await_replicated(lambda: repository.run(f"{STATUS} || true"), len(bodies))
 
     lab.cut("east")
     run = repository.run_workflow("failover", to="west", lost="east")
     assert "Pulumi.prod.yaml was written" in run.find_step("Write the new roles").output
-    consume(users["west"]["consumer"], "west", "orders.work", bodies)
+    consume(users["west"]["worker"], "west", "orders.work", bodies)
     branch = f"failover/{run.github['run_id']}-1"
     show = f"git --git-dir '{repository.runner.remote}' show {branch}:Pulumi.prod.yaml"
     roles = yaml.safe_load(repository.run(show))["config"]["warren:dr"]

@@ -155,7 +155,7 @@ def test_the_role_suffices_to_deploy_under_a_quota_and_to_fail_over(
         create_namespace_with_quota(connect_as_administrator(lab, region), namespace)
     write_tenant_kubeconfig(lab, namespace, list(REGIONS), kubeconfig)
     options = f"--region east=lab-east --kubeconfig {kubeconfig} --allow 10.0.0.0/8"
-    team.run(f".venv/bin/warren init {options} --cwd {tmp_path / 'new'}")
+    team.run(f".venv/bin/warren init --stack-file {options} --cwd {tmp_path / 'new'}")
     new = validate_settings(read_project(tmp_path / "new", "dev"))
     assert new is not None
     east = new.regions["east"]

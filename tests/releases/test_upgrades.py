@@ -57,9 +57,7 @@ def test_stack_files_of_kept_releases_are_accepted(file: Path) -> None:
 def test_a_program_for_a_releases_components_runs(program: Path, monkeypatch) -> None:
     # Its own module, which other tests may have imported from another release's program.
     monkeypatch.delitem(sys.modules, "worker", raising=False)
-    made = run_program(
-        read_project(program, "dev"), DummyHandler({}), dry_run=True
-    ).registrations
+    made = run_program(read_project(program, "dev"), DummyHandler({}), dry_run=True).registrations
     sys.modules.pop("worker")
     workloads = {"kubernetes:apps/v1:StatefulSet", "kubernetes:apps/v1:Deployment"}
     assert workloads <= {item.type for item in made}

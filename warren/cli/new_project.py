@@ -33,6 +33,15 @@ Cloud = Annotated[
         description="aws, azure or gcp to create the clusters; existing if you have them."
     ),
 ]
+Components = Annotated[
+    bool | None,
+    typer.Option(
+        "--components/--stack-file",
+        description="A program of components, or a stack file that describes everything. By default "
+        "components, unless the folder has a project of the other kind.",
+        show_default=False,
+    ),
+]
 Domain = Annotated[str, typer.Option(description="Domain of the regions' host names.")]
 Kubeconfig = Annotated[
     Path | None,

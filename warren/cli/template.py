@@ -9,11 +9,12 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import print_progress
-from warren.cli.new_project import UNSHARED_ORIGIN, Cloud
+from warren.cli.new_project import UNSHARED_ORIGIN, Cloud, Components
 
 
 def template(
     cloud: Cloud = "existing",
+    components: Components = None,
     to: Annotated[
         Path | None,
         typer.Option(
@@ -35,7 +36,7 @@ def template(
     check_cloud(cloud)
     directory = (to or Path(tempfile.mkdtemp(prefix="warren-template-"))).resolve()
     origin = find_origin()
-    write_template(directory, cloud, origin)
+    write_template(directory, cloud, origin, components=components is not False)
     if not origin.is_shared:
         print_progress(UNSHARED_ORIGIN)
     typer.echo(directory)

@@ -63,7 +63,7 @@ def format_stack_file(
     """Returns the text of a stack file.
 
     Args:
-        values: the values of the `warren:` keys, without the prefix.
+        values: the config. A key without a prefix gets `warren:`.
         remarks: comments, by the path of the key that they are about.
         head: lines before `config:`.
     """
@@ -71,7 +71,7 @@ def format_stack_file(
     # An entry for each key around a comment: in braces there would be no line for it.
     remarks = {loc[:end]: () for loc in remarks for end in range(1, len(loc))} | dict(remarks)
     for key, value in values.items():
-        lines += _format_entry((key,), f"warren:{key}", value, 1, remarks)
+        lines += _format_entry((key,), key if ":" in key else f"warren:{key}", value, 1, remarks)
     return "\n".join(lines) + "\n"
 
 

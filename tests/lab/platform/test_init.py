@@ -40,7 +40,7 @@ def test_init_and_up_deploy_a_working_stack_on_two_clusters(clusters: None, tmp_
         assert done.returncode == 0, done.stdout + done.stderr[-3000:]
         return done.stdout
 
-    run("init", "--image", IMAGE)
+    run("init", "--stack-file", "--image", IMAGE)
     written = (project / "Pulumi.dev.yaml").read_text("utf-8")
     assert "type: NodePort" in written
     assert "warren:lab" not in written

@@ -40,17 +40,15 @@ class Program:
 
     packages: dict[str, str]
     cloud: str | None = None
-    producer: str = "producer"
-    consumer: str = "consumer"
+    producer: str = "shop"
+    consumer: str = "worker"
 
 
 PROGRAMS = {
     "aws": Program({"east": "aws", "west": "aws"}, "aws"),
     "azure": Program({"east": "azure-native", "west": "azure-native"}, "azure"),
     "gcp": Program({"east": "gcp", "west": "gcp"}, "gcp"),
-    "three_clouds": Program(
-        {"use1": "aws", "swe": "azure-native", "ane1": "gcp"}, producer="shop", consumer="worker"
-    ),
+    "three_clouds": Program({"use1": "aws", "swe": "azure-native", "ane1": "gcp"}),
 }
 
 
@@ -72,7 +70,7 @@ class CloudProject(OwnStack):
 
     def write_files(self, applications):
         (self.directory / "Pulumi.yaml").unlink()
-        super().warren("init", "--components", "--cloud", self.program.cloud or "aws")
+        super().warren("init", "--cloud", self.program.cloud or "aws")
         if self.program.cloud:
             self._fit_generated_stack(applications)
         else:

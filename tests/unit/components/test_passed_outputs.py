@@ -124,9 +124,7 @@ def test_a_preview_of_unknown_values_has_every_resource_and_no_dummy(make, monke
     )
     stack = testing.run_program(lambda: make(lambda _: later(pulumi.UNKNOWN)), preview=True)
     text = json.dumps([item.inputs for item in stack.resources])
-    assert [
-        item for item in dummies if item in text and ("output" in item or "240." in item)
-    ] == []
+    assert [item for item in dummies if item in text and ("output" in item or "240." in item)] == []
     assert list_inputs(stack).keys() == list_inputs(run_plain(make)).keys()
     brokers = stack.find("StatefulSet")[0].inputs["spec"]
     assert brokers["replicas"] == 3

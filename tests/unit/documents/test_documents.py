@@ -31,7 +31,7 @@ NOT_FILES = {
     ".venv/bin/warren": "made by `make`",
     ".warren/pulumi": "made by a run",
     ".lab/kubeconfig": "the same",
-    "clusters.py": "made by `warren init --components`",
+    "clusters.py": "made by `warren init`",
     "stack_config.py": "the same",
 }
 

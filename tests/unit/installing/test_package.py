@@ -131,7 +131,18 @@ def test_project_with_shadowing_folder_names_is_planned(wanted, tmp_path, reques
         (tmp_path / name / "own.py").write_text("MINE = True\n", "utf-8")
     allowed = ("--allow", "203.0.113.0/24")
     regions = ("--region", "east=kind-east", "--region", "west=arn:aws:eks:::cluster/west")
-    ran(python, "-m", "warren", "init", *regions, *allowed, "--kubeconfig", "none", cwd=tmp_path)
+    ran(
+        python,
+        "-m",
+        "warren",
+        "init",
+        "--stack-file",
+        *regions,
+        *allowed,
+        "--kubeconfig",
+        "none",
+        cwd=tmp_path,
+    )
     program = tmp_path / "__main__.py"
     own = "import components.own, lab.own, policies.own\n"
     program.write_text(f"{own}{program.read_text('utf-8')}", "utf-8")
@@ -185,7 +196,7 @@ def test_the_example_programs_run_from_the_wheel(python, tmp_path):
 
 def test_pyright_finds_a_misspelt_nested_key_in_the_showcase_and_in_a_new_project(python, tmp_path):
     options = ("--region", "east=kind-east", "--allow", "203.0.113.0/24", "--kubeconfig", "none")
-    ran(python, "-m", "warren", "init", "--components", *options, cwd=tmp_path)
+    ran(python, "-m", "warren", "init", *options, cwd=tmp_path)
     shutil.copy(ROOT / "examples/components/three_clouds.py", tmp_path)
     replace_text(tmp_path / "three_clouds.py", '"cpu_request"', '"cpu_requets"')
     replace_text(tmp_path / "__main__.py", '"max_length"', '"max_lenght"')

@@ -13,9 +13,9 @@ from warren.setup.importing.known_keys import (
 )
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.variables import VARIABLE_REASON, drop_variables
 from warren.setup.importing.releases import Release, is_unknown_chart
 from warren.setup.importing.source import ImportSource
+from warren.setup.importing.variables import VARIABLE_REASON, drop_variables
 from warren.values import mapping_at
 
 

@@ -22,9 +22,9 @@ from warren.setup.importing.logins import (
     is_unresolved,
 )
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.variables import VARIABLE_REASON, is_variable
 from warren.setup.importing.sizes import to_quantity
 from warren.setup.importing.source import ImportSource
+from warren.setup.importing.variables import VARIABLE_REASON, is_variable
 
 _LINE = re.compile(r"\s*+([A-Za-z0-9_.$-]++)\s*+=\s*+('[^']*+'|[^#]*+)\s*+(?:#.*)?$")
 """A setting, as RabbitMQ's parser reads it (cuttlefish, `conf_parse.peg`): `#` begins a comment anywhere."""

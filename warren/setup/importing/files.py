@@ -11,7 +11,7 @@ from pathlib import Path, PureWindowsPath
 
 from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
-from warren.setup.importing import configuration, helm, operators, variables, releases
+from warren.setup.importing import configuration, helm, operators, releases, variables
 from warren.setup.importing.chart_user import add_chart_user
 from warren.setup.importing.definitions import SECTIONS
 from warren.setup.importing.erlang_terms import refuse_erlang_terms

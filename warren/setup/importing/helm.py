@@ -27,10 +27,10 @@ from warren.setup.importing.known_keys import (
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.parsing import refuse_deep_nesting
-from warren.setup.importing.variables import drop_variables
 from warren.setup.importing.releases import Release, is_unknown_chart, merge_values
 from warren.setup.importing.source import ImportSource
 from warren.setup.importing.templates import render_configuration, render_values
+from warren.setup.importing.variables import drop_variables
 from warren.values import mapping_at, value_at
 
 _MIRROR = (

@@ -16,8 +16,8 @@ from warren.setup.importing.known_keys import (
     note_unconverted_keys,
 )
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.variables import is_variable
 from warren.setup.importing.scraping import drop_unserved_targets
+from warren.setup.importing.variables import is_variable
 from warren.values import mapping_at
 
 _IDS = {

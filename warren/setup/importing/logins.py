@@ -12,8 +12,8 @@ from urllib.parse import urlsplit
 from warren.components.settings.validation.credentials import is_credential
 from warren.project.passwords import login_variable
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.variables import is_variable
 from warren.setup.importing.source import ImportSource
+from warren.setup.importing.variables import is_variable
 
 PRIVATE_RANGES = ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
 """Private address ranges (RFC 1918)."""

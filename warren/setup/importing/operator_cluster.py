@@ -9,9 +9,9 @@ from warren.setup.importing.known_keys import note_replaced_values, note_unconve
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.operator_cluster_keys import CLAIM_KEYS, CLUSTER_KEYS, CONTAINER_KEYS
-from warren.setup.importing.variables import drop_variables
 from warren.setup.importing.releases import merge_values
 from warren.setup.importing.source import ImportSource
+from warren.setup.importing.variables import drop_variables
 from warren.values import mapping_at
 
 _SET = "override.statefulSet.spec"

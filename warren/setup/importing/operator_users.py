@@ -10,9 +10,9 @@ from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.configuration import DEFINITIONS_PATH_KEYS
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
-from warren.setup.importing.variables import is_variable
 from warren.setup.importing.source import ImportSource
 from warren.setup.importing.users import parse_tags
+from warren.setup.importing.variables import is_variable
 from warren.values import mapping_at
 
 _DEFAULT_USER = "default-user"

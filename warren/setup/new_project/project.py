@@ -20,6 +20,7 @@ from warren.setup.new_project.files import (
     read_program_files,
     use_active_environment,
 )
+from warren.setup.new_project.own_program import use_components
 from warren.setup.new_project.requirements import Origin
 
 _SCHEMA_COMMENT = "# yaml-language-server: $schema="
@@ -85,7 +86,7 @@ def place_bootstrap(directory: Path, files: Files, cloud: str) -> tuple[Files, s
     return {re.sub("^bootstrap/", f"{folder}/", name): text for name, text in files.items()}, folder
 
 
-def write_template(directory: Path, cloud: str, origin: Origin) -> None:
+def write_template(directory: Path, cloud: str, origin: Origin, *, components: bool) -> None:
     """Writes a template for `pulumi new`.
 
     Raises:
@@ -94,6 +95,8 @@ def write_template(directory: Path, cloud: str, origin: Origin) -> None:
     python = f"python{sys.version_info.major}.{sys.version_info.minor}"
     schema = f".venv/lib/{python}/site-packages/warren/schema/warren.schema.json"
     files = build_project_files(cloud, origin, _SCHEMA_COMMENT + schema)
+    if components:
+        files = use_components(files, cloud)
     clusters = "clusters that exist" if cloud == "existing" else cloud
     files["Pulumi.yaml"] += f"template:\n  description: RabbitMQ on {clusters}\n".encode()
     with _explain_write_errors(directory, "--to"):

@@ -2,12 +2,15 @@
 
 import json
 import os
+import sys
 
 import pytest
 import yaml
 from typer.testing import CliRunner
 
 from scripts.schema import build_schema
+from tests.support.pages import read_blocks
+from warren import testing
 from warren.cli import app as cli
 from warren.components.settings import parse
 from warren.errors import WarrenError
@@ -19,6 +22,8 @@ ALLOW = ("--allow", "203.0.113.0/24")
 @pytest.fixture(autouse=True)
 def no_clusters(monkeypatch):
     monkeypatch.setenv("KUBECONFIG", os.devnull)
+    yield
+    sys.modules.pop("clusters", None)
 
 
 def run_command(*arguments):
@@ -43,7 +48,9 @@ def run_command(*arguments):
 )
 def test_the_stack_file_has_the_regions_as_given(regions, roles, tmp_path):
     given = [part for region in regions for part in ("--region", region)]
-    assert run_command("init", *given, *ALLOW, "--cwd", str(tmp_path / "new"))[0] == 0
+    assert (
+        run_command("init", "--stack-file", *given, *ALLOW, "--cwd", str(tmp_path / "new"))[0] == 0
+    )
     config = yaml.safe_load((tmp_path / "new" / "Pulumi.dev.yaml").read_text("utf-8"))["config"]
     settings = parse({key.removeprefix("warren:"): value for key, value in config.items()})
     contexts = [f"{name}={region.context}" for name, region in settings.regions.items()]
@@ -54,10 +61,40 @@ def test_the_stack_file_has_the_regions_as_given(regions, roles, tmp_path):
 def test_a_rabbitmq_that_cannot_replicate_gets_no_standby_and_the_reason(tmp_path):
     given = (*EAST, "--region", "west=kind-west", *ALLOW, "--image", "rabbitmq:4.2-management")
     code, text = run_command("init", *given, "--cwd", str(tmp_path))
+    assert (code, "needs RabbitMQ 4.3" in text, any(tmp_path.iterdir())) == (2, True, False)
+    code, text = run_command("init", "--stack-file", *given, "--cwd", str(tmp_path))
     assert code == 0, text
     assert "west can't be a standby, which needs RabbitMQ 4.3" in text
     config = yaml.safe_load((tmp_path / "Pulumi.dev.yaml").read_text("utf-8"))["config"]
     assert config["warren:dr"] == {"primary": "east"}
+
+
+def test_a_new_project_declares_what_the_readmes_program_does(tmp_path):
+    code, text = run_command("init", *EAST, "--region", "west=b", *ALLOW, "--cwd", str(tmp_path))
+    assert (code, "Next: pulumi up" in text) == (0, True), text
+    written = (tmp_path / "Pulumi.dev.yaml").read_text("utf-8")
+    assert "# the cluster could not be asked" in written
+    (program,) = read_blocks("README.md", "python")
+    (tmp_path / "readme.py").write_text(program, "utf-8")
+
+    def list_components(file, config):
+        stack = testing.run_program(tmp_path / file, config=config)
+        users = {name: sorted(one) for name, one in stack.outputs["credentials"].items()}
+        return users, {(one.type, one.name) for one in stack.resources if ":index:" in one.type}
+
+    config = yaml.safe_load(written)["config"]
+    config["mq:dns"] = {"image": "coredns/coredns:1.14.7"}
+    readmes = list_components("readme.py", {"warren:dr": config["warren:dr"]})
+    assert list_components("__main__.py", config) == readmes
+
+
+@pytest.mark.parametrize("first", ["--components", "--stack-file"])
+def test_a_further_stack_is_of_its_projects_kind(first, tmp_path):
+    run_command("init", first, *EAST, *ALLOW, "--cwd", str(tmp_path))
+    run_command("init", *EAST, *ALLOW, "--stack", "staging", "--cwd", str(tmp_path))
+    dev, staging = (tmp_path / f"Pulumi.{name}.yaml" for name in ("dev", "staging"))
+    assert staging.read_text("utf-8") == dev.read_text("utf-8")
+    assert (tmp_path / "clusters.py").exists() == (first == "--components")
 
 
 def test_files_that_exist_are_kept(tmp_path):

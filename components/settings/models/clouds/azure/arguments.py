@@ -46,9 +46,7 @@ from warren.components.shared.pending import AcceptsListOutput
 
 _GROUP = r"^/subscriptions/[^/]+/resource[Gg]roups/[^/]+/providers"
 _GROUP_DUMMY = "/subscriptions/dummy/resourceGroups/dummy/providers"
-_SUBNET_DUMMY = (
-    f"{_GROUP_DUMMY}/Microsoft.Network/virtualNetworks/dummy/subnets/output-{{}}"
-)
+_SUBNET_DUMMY = f"{_GROUP_DUMMY}/Microsoft.Network/virtualNetworks/dummy/subnets/output-{{}}"
 SubnetId = Annotated[
     str,
     StringFormat(
@@ -100,12 +98,12 @@ class AzureClusterArguments(AksSettings):
         description="Azure location with availability zones, such as swedencentral; by default that of the "
         "provider that you pass.",
     )
-    subnet_ids: (
-        Annotated[list[SubnetId], AcceptsListOutput(_SUBNET_DUMMY.format, ZONES)] | None
-    ) = Field(
-        default=None,
-        description="IDs of the nodes' subnets in your virtual network: one for all zones, or three for "
-        "zones 1, 2 and 3. A new virtual network by default.",
+    subnet_ids: Annotated[list[SubnetId], AcceptsListOutput(_SUBNET_DUMMY.format, ZONES)] | None = (
+        Field(
+            default=None,
+            description="IDs of the nodes' subnets in your virtual network: one for all zones, or three for "
+            "zones 1, 2 and 3. A new virtual network by default.",
+        )
     )
     outbound_type: Outbound | None = Field(
         default=None,

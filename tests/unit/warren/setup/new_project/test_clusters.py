@@ -1,12 +1,15 @@
 """`warren init` and `warren import` fit a stack to the clusters of a kubeconfig."""
 
 import json
+import sys
 
 import pytest
+import yaml
 from typer.testing import CliRunner
 
 from tests.support.api_server import ApiServer
 from tests.support.deployer_role import is_request_allowed
+from warren import testing
 from warren.cli.app import app
 from warren.components.settings.rules.warnings import list_warnings
 from warren.project.project import read_project
@@ -64,7 +67,10 @@ def east(servers, tmp_path, monkeypatch):
 @pytest.fixture
 def run(tmp_path):
     def settings_and_output(*arguments):
-        done = CliRunner().invoke(app, [*map(str, arguments), "--cwd", str(tmp_path / "new")])
+        form = ["--stack-file"] * (arguments[0] == "init")
+        done = CliRunner().invoke(
+            app, [*map(str, arguments), *form, "--cwd", str(tmp_path / "new")]
+        )
         if done.exit_code:
             return None, str(done.exception)
         return validate_settings(read_project(tmp_path / "new", "dev")), done.output
@@ -84,6 +90,27 @@ def test_two_kind_clusters_need_no_argument(run, east):
     assert (service.allowed_sources, region.egress) == (["172.18.0.0/24"], ["172.18.0.2/32"])
     assert (region.broker.replicas, region.broker.resources.memory) == (1, "1Gi")
     assert region.storage_class.name == "standard"
+
+
+@pytest.mark.parametrize("provider", ["kind", "aws"])
+def test_a_program_gets_the_settings_and_comments_of_a_stack_file(tmp_path, east, provider):
+    east[NODES]["items"] = [node("172.18.0.2", provider)]
+    plans = []
+    for form in ("--stack-file", "--components"):
+        directory = tmp_path / form.strip("-") / "shop"
+        options = [form, "--allow", "203.0.113.0/24", "--cwd", str(directory)]
+        assert CliRunner().invoke(app, ["init", *options]).exit_code == 0
+        text = (directory / "Pulumi.dev.yaml").read_text("utf-8")
+        assert "# small brokers for a small cluster" in text
+        config = yaml.safe_load(text)["config"]
+        stack = testing.run_program(directory / "__main__.py", config=config)
+        specs = (one.inputs["spec"] for one in stack.resources if one.type.endswith(":StatefulSet"))
+        plans.append(
+            [(spec["replicas"], spec["volumeClaimTemplates"][0]["spec"]) for spec in specs]
+        )
+        sys.modules.pop("clusters", None)
+    assert plans[0] == plans[1] != []
+    assert "raise brokers.resources" in text
 
 
 def test_a_node_without_a_broker_forwards_connections(run, east):

@@ -56,8 +56,6 @@ def test_init_and_the_template_have_the_same_files(tmp_path):
         "Pulumi.yaml",
         "README.md",
         "policies/PulumiPolicy.yaml",  # name and environment
-        "Pulumi.dev.yaml",
-        "Pulumi.prod.yaml",  # the schema's path
     }
     assert not any("${PROJECT}" in text for text in project.values())
 

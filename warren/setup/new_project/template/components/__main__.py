@@ -1,4 +1,7 @@
-"""The Pulumi program. `warren docs components` teaches the classes; the stack files have what differs."""
+"""The program of warren's README, with what differs between the stacks in their config.
+
+`warren docs components` teaches the classes.
+"""
 
 from importlib import import_module
 
@@ -59,20 +62,18 @@ shop = mq.VirtualHost(
     "shop",
     clusters=brokers,
     exchanges={"orders": {"type": "topic"}},
-    queues={
-        "orders.work": {"type": "quorum", "max_length": 1_000_000, "overflow": "reject-publish"}
-    },
+    queues={"orders.work": {"type": "quorum", "max_length": 1_000_000}},
     bindings=[{"exchange": "orders", "queue": "orders.work", "routing_key": "#"}],
-    users={"producer": {"role": "producer"}, "consumer": {"role": "consumer"}},
+    users={"shop": {"role": "producer"}, "worker": {"role": "consumer"}},
 )
 
 # An application's Secret in each cluster. The options leave a lost cluster's objects alone.
 if (namespace := config.get("application_namespace")) is not None:
     for name, cluster in zip(regions, brokers, strict=True):
         Secret(
-            f"consumer-{name}",
+            f"worker-{name}",
             metadata={"name": "rabbitmq", "namespace": namespace},
-            string_data=shop.credentials("consumer", cluster),
+            string_data=shop.credentials("worker", cluster),
             opts=cluster.resource_options(),
         )
 
