@@ -3,6 +3,7 @@
 import contextlib
 import json
 import secrets
+import uuid
 from decimal import Decimal
 
 import pika
@@ -11,6 +12,8 @@ from typer.testing import CliRunner
 
 from tests.brokers.cluster import make_bodies
 from tests.brokers.commands import reach_broker
+from tests.brokers.oracle.amqp10 import consume_amqp10, publish_amqp10
+from tests.brokers.oracle.messages import Message
 from tests.brokers.regions import CONVERTING, run_regions
 from tests.brokers.waiting import wait_for_value, wait_until
 from warren.cli import queues as command
@@ -258,6 +261,37 @@ def test_a_redrive_pushes_no_message_out_of_a_full_queue(shop, limit):
     assert "'small' in east is full" in result["error"]
     assert shop.take_bodies("small", sent + 1) == [b"waiting", *bodies[:sent]]
     assert sorted(shop.take_bodies("dead", 30 - sent)) == bodies[sent:]
+
+
+@pytest.mark.parametrize("into", ["quorum", "classic"])
+def test_a_message_of_amqp_1_0_returns_with_all_its_fields_and_in_its_place(shop, east, into):
+    shop.declare("twin", QUORUM, "amq.topic")
+    shop.declare("target", KINDS[into])
+    shop.channel.queue_bind("work", "amq.topic", "order.*")
+    properties = {"subject": "paid", "message_id": uuid.UUID(int=7), "group_sequence": 3}
+    fields = {"body": "data", "header": {"durable": True}, "properties": properties}
+    shop.kill("work", [b"first"])
+    assert publish_amqp10(east, shop.vhost, "order.new", Message("amqp10", "a", 9, fields))
+    shop.take("work", 1, rejects=True)
+    wait_for_value(lambda: shop.count("dead"), 2)
+    shop.kill("work", [b"last"])
+    assert shop.run_json("redrive", "dead", "--into", "target")["sent"] == {"target": 3}
+    assert shop.count("dead") == 0
+    (original,) = consume_amqp10(east, shop.vhost, "twin", 1)
+    _, returned, _ = consume_amqp10(east, shop.vhost, "target", 3)
+    assert (returned["sections"], returned["body"]) == (original["sections"], original["body"])
+    assert returned["annotations"]["x-routing-key"] == "order.new"
+
+
+def test_a_message_beyond_a_lowered_size_limit_stays_and_doubles_no_other(shop, east):
+    shop.kill("work", [b"small", bytes(2000), b"tiny"])
+    before = east.evaluate("persistent_term:get(max_message_size)")
+    east.evaluate("persistent_term:put(max_message_size, 1000)")
+    try:
+        assert read_kept(shop.run_json("redrive", "dead")) == {("too_large", ""): 1}
+    finally:
+        east.evaluate(f"persistent_term:put(max_message_size, {before})")
+    assert shop.take_bodies("work", 2) == [b"small", b"tiny"]
 
 
 def test_a_message_beyond_the_delivery_limit_of_its_dead_letter_queue_is_not_dropped(shop):

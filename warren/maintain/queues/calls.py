@@ -127,7 +127,11 @@ def explain_refusal(region: str, code: str, detail: str) -> WarrenError:
             f"`{suggest_command('warren status')}` names the primary.",
             1,
         ),
-        "channel": (f"RabbitMQ in {region} refused: {detail}.", f"Fix this, and {again}.", 1),
+        "channel": (
+            f"RabbitMQ in {region} refused: {detail}.",
+            f"Fix this, and {again}. A redrive's last messages may arrive twice.",
+            1,
+        ),
         "stopped": (f"{region} heard nothing from this command.", f"To go on, {again}.", 1),
     }[code]
     return WarrenError(message, remedy, exit_code)

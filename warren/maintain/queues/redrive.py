@@ -38,7 +38,8 @@ class Kept:
     """Messages that were looked at, and stay.
 
     Attributes:
-        reason: no_origin, missing, reserved, exclusive, same_queue, died_again, full, refused or unconfirmed.
+        reason: no_origin, missing, reserved, exclusive, same_queue, died_again, full, too_large, refused or
+            unconfirmed.
         queue: the one for which they were meant; "" if there is none.
     """
 

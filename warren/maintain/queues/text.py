@@ -25,6 +25,7 @@ _REASONS = {
     "same_queue": "they died in this queue; use --into",
     "died_again": "they were sent back, and died again",
     "full": "queue {queue} has no room for them",
+    "too_large": "they exceed the brokers' max_message_size",
     "refused": "queue {queue} refused them",
     "unconfirmed": "queue {queue} did not confirm them",
 }

@@ -67,8 +67,13 @@ take(Channel, Queue, Count) ->
     {resource, _, queue, Name} = amqqueue:get_name(Queue),
     case amqqueue:get_type(Queue) of
         %% basic.get would write to the disks for each message, and a single active consumer forbids it.
-        rabbit_quorum_queue -> consume(Channel, Name, Count, []);
-        rabbit_stream_queue -> consume(Channel, Name, Count, [{<<"x-stream-offset">>, longstr, <<"first">>}]);
+        rabbit_quorum_queue ->
+            Tag = subscribe(Channel, Name, Count, []),
+            Consumer = warren_queues_stored:find_consumer(Queue, Tag),
+            warren_queues_stored:attach(consume(Channel, Tag, Count), Queue, Consumer);
+        rabbit_stream_queue ->
+            Tag = subscribe(Channel, Name, Count, [{<<"x-stream-offset">>, longstr, <<"first">>}]),
+            consume(Channel, Tag, Count);
         %% The end of a consumer would delete an auto-delete queue.
         _ -> get(Channel, Name, Count)
     end.
@@ -82,11 +87,16 @@ get(Channel, Name, Count) ->
         {'basic.get_empty', _} -> []
     end.
 
--spec consume(pid(), binary(), pos_integer(), list()) -> [message()].
-consume(Channel, Name, Count, Arguments) ->
+%% Returns the consumer's tag.
+-spec subscribe(pid(), binary(), pos_integer(), list()) -> binary().
+subscribe(Channel, Name, Count, Arguments) ->
     {'basic.qos_ok'} = amqp_channel:call(Channel, {'basic.qos', 0, Count, false}),
     Consume = {'basic.consume', 0, Name, <<>>, false, false, false, false, Arguments},
     {'basic.consume_ok', Consumer} = amqp_channel:subscribe(Channel, Consume, self()),
+    Consumer.
+
+-spec consume(pid(), binary(), pos_integer()) -> [message()].
+consume(Channel, Consumer, Count) ->
     Taken = collect(Consumer, Count),
     {'basic.cancel_ok', _} = amqp_channel:call(Channel, {'basic.cancel', Consumer, false}),
     Taken ++ collect(Consumer, Count - length(Taken)).

@@ -1,4 +1,4 @@
-%% What a message of AMQP 0-9-1 says of itself and of its death. Pure.
+%% What a message says of itself and of its death. Pure.
 -module(warren_queues_message).
 
 -export([describe/2, find_origin/1, read_keys/1, read_delivery_count/1, drop_counters/1, send_back/2,
@@ -6,9 +6,10 @@
 
 -export_type([message/0]).
 
-%% properties: a #'P_basic'{}. tag: of its delivery, if it was taken from its queue.
+%% properties: a #'P_basic'{}. tag: of its delivery, if it was taken from its queue. stored: RabbitMQ's `mc`
+%% of a message that was published by another protocol.
 -type message() :: #{exchange := binary(), key := binary(), properties := tuple(), body := binary(),
-                     redelivered := boolean(), tag => pos_integer()}.
+                     redelivered := boolean(), tag => pos_integer(), stored => term()}.
 -type table() :: [{binary(), atom(), term()}].
 
 %% The fields of #'P_basic'{}, and the position of its headers.
@@ -65,14 +66,29 @@ read_delivery_count(Message) ->
 -spec drop_counters(message()) -> message().
 drop_counters(Message) ->
     Kept = [Header || {Name, _, _} = Header <- read_headers(Message), not lists:member(Name, ?COUNTERS)],
-    write_headers(Kept, Message).
+    Drop = fun(Stored) -> drop_annotations([delivery_count, acquired_count | ?COUNTERS], Stored) end,
+    change_stored(Drop, write_headers(Kept, Message)).
 
 %% Returns it as a run publishes it: marked, and with the routing key that it had before its death.
 -spec send_back(message(), binary()) -> message().
 send_back(#{key := Present} = Message, Run) ->
     Key = case find_origin(Message) of {_, Former} -> Former; none -> Present end,
-    Headers = lists:keystore(?RUN, 1, read_headers(drop_counters(Message)), {?RUN, longstr, Run}),
-    write_headers(Headers, Message#{key := Key}).
+    Fresh = drop_counters(Message),
+    Headers = lists:keystore(?RUN, 1, read_headers(Fresh), {?RUN, longstr, Run}),
+    %% With its deaths, RabbitMQ could take the next one for a cycle, and drop it.
+    Mark = fun(Stored) ->
+                   maps:fold(fun mc:set_annotation/3, drop_annotations([deaths], Stored),
+                             #{?RUN => Run, x => <<>>, rk => [Key]})
+           end,
+    change_stored(Mark, write_headers(Headers, Fresh#{key := Key})).
+
+-spec change_stored(fun((term()) -> term()), message()) -> message().
+change_stored(Change, #{stored := Stored} = Message) -> Message#{stored := Change(Stored)};
+change_stored(_, Message) -> Message.
+
+-spec drop_annotations([atom() | binary()], term()) -> term().
+drop_annotations(Keys, Stored) ->
+    lists:foldl(fun(Key, Rest) -> element(2, mc:take_annotation(Key, Rest)) end, Stored, Keys).
 
 -spec was_sent(message(), binary()) -> boolean().
 was_sent(Message, Run) -> lists:member({?RUN, longstr, Run}, read_headers(Message)).

@@ -14,7 +14,7 @@
 -type message() :: warren_queues_message:message().
 %% The queue that gets a message, or why the message stays, with the queue that was meant.
 -type fate() :: {sent | no_origin | missing | reserved | exclusive | same_queue | died_again | full |
-                 refused | unconfirmed, binary()}.
+                 too_large | refused | unconfirmed, binary()}.
 %% id: marks the messages and names the exchanges of this run. unseen: of the messages that were ready at the
 %% start. limit: messages that may still be sent. batch: the size of the next one.
 %% consumer, publisher: channels.
@@ -130,15 +130,11 @@ is_closed() ->
 -spec move_batch(pos_integer(), run()) -> {continue | [atom() | binary()], run()}.
 move_batch(Count, #{consumer := Consumer, source := Source} = Run) ->
     Messages = warren_queues_amqp:take(Consumer, Source, Count),
-    Decisions = keep_excess([{decide(Message, Run), warren_queues_room:weigh(Message)} || Message <- Messages],
-                            Run),
+    Decisions = keep_excess([{decide(One, Run), warren_queues_room:weigh(One)} || One <- Messages], Run),
     Groups = maps:groups_from_list(fun({Fate, _}) -> Fate end, fun({_, Message}) -> Message end,
                                    lists:zip(Decisions, Messages)),
-    Outcomes = [Outcome || Decided := Group <- Groups, Outcome <- send(Decided, Group, Run)],
-    Renewed = renew([Message || {{Code, _}, Message} <- Outcomes, Code =/= sent], Run),
-    _ = [ok = amqp_channel:call(Consumer, {'basic.ack', Tag, false})
-         || {{sent, _}, #{tag := Tag}} <- Outcomes ++ Renewed],
-    {'tx.commit_ok'} = amqp_channel:call(Consumer, {'tx.commit'}),
+    Outcomes = [Outcome || Decided := Group <- Groups, Outcome <- settle(send(Decided, Group, Run), Run)],
+    _ = settle(renew([Message || {{Code, _}, Message} <- Outcomes, Code =/= sent], Run), Run),
     Fates = [Fate || {Fate, _} <- Outcomes],
     Largest = lists:max([1 | [byte_size(Body) || #{body := Body} <- Messages]]),
     Next = lists:foldl(fun record/2, Run#{batch := max(1, min(?MESSAGES, ?BYTES div Largest))}, Fates),
@@ -148,10 +144,21 @@ move_batch(Count, #{consumer := Consumer, source := Source} = Run) ->
         [] -> {continue, Next}
     end.
 
+%% Removes the confirmed ones from their queue, and returns all.
+-spec settle([{fate(), message()}], run()) -> [{fate(), message()}].
+settle(Outcomes, #{consumer := Consumer}) ->
+    _ = [ok = amqp_channel:call(Consumer, {'basic.ack', Tag, false})
+         || {{sent, _}, #{tag := Tag}} <- Outcomes],
+    {'tx.commit_ok'} = amqp_channel:call(Consumer, {'tx.commit'}),
+    Outcomes.
+
 -spec decide(message(), run()) -> fate().
-decide(Message, #{source := Source, into := Into, id := Id}) ->
+decide(#{body := Body} = Message, #{source := Source, into := Into, id := Id}) ->
+    %% It would close the channel, and those before it would stay unconfirmed in each run.
+    IsTooLarge = byte_size(Body) > persistent_term:get(max_message_size),
     case {warren_queues_message:was_sent(Message, Id), warren_queues_message:find_origin(Message)} of
         {true, _} -> {died_again, <<>>};
+        _ when IsTooLarge -> {too_large, <<>>};
         _ when Into =/= null -> {sent, Into};
         {_, none} -> {no_origin, <<>>};
         {_, {Origin, _}} -> check_target(Origin, Source)
@@ -201,13 +208,31 @@ renew(Staying, #{source := Source, delivery_limit := Limit} = Run) ->
 
 %% Returns the messages as they were given, each with the queue's answer.
 -spec publish_all([message()], fun((message()) -> message()), binary(), run()) -> [{fate(), message()}].
-publish_all(Messages, Change, Target, Run) ->
-    Numbered = [{publish(Change(Message), Target, Run), Message} || Message <- Messages],
-    Answers = maps:from_list(await_confirms([Number || {Number, _} <- Numbered])),
+publish_all([], _, _, _) -> [];
+publish_all([First | _] = Messages, Change, Target, #{source := Source} = Run) ->
+    %% The two ways take turns, which keeps the order.
+    IsStored = is_map_key(stored, First),
+    {Alike, Rest} = lists:splitwith(fun(Message) -> is_map_key(stored, Message) =:= IsStored end, Messages),
+    Changed = lists:map(Change, Alike),
+    Answers = case IsStored of
+                  true ->
+                      Queue = warren_queues_amqp:find_queue(amqqueue:get_vhost(Source), Target),
+                      warren_queues_stored:publish_all(Changed, Queue);
+                  false -> publish_by_channel(Changed, Target, Run)
+              end,
+    [{{Answer, Target}, Message} || {Answer, Message} <- lists:zip(Answers, Alike)]
+        ++ case lists:member(unconfirmed, Answers) of
+               true -> [{{unconfirmed, Target}, Message} || Message <- Rest];
+               false -> publish_all(Rest, Change, Target, Run)
+           end.
+
+-spec publish_by_channel([message()], binary(), run()) -> [sent | refused | unconfirmed | missing].
+publish_by_channel(Messages, Target, Run) ->
+    Numbers = [publish(Message, Target, Run) || Message <- Messages],
+    Answers = maps:from_list(await_confirms(Numbers)),
     %% A message that reached no queue is returned first, and then confirmed: the queue was deleted.
     IsGone = count_returns() > 0,
-    [{{if IsGone -> missing; true -> maps:get(Number, Answers) end, Target}, Message}
-     || {Number, Message} <- Numbered].
+    [if IsGone -> missing; true -> maps:get(Number, Answers) end || Number <- Numbers].
 
 %% Returns the number that its confirm will have.
 -spec publish(message(), binary(), run()) -> pos_integer().

@@ -1,7 +1,7 @@
 %% How much a queue can take before it drops something.
 %%
-%% A full queue with `drop-head` confirms each new message, and drops its oldest. One with `reject-publish-dlx`
-%% refuses the message, but also sends a copy to the dead-letter queue, which still has the original.
+%% A full queue with `drop-head` confirms each new message, and drops its oldest. With `reject-publish-dlx`,
+%% it refuses the message, but also sends a copy to the dead-letter queue, which still has the original.
 -module(warren_queues_room).
 
 -export([measure/1, weigh/1, take/2]).
