@@ -118,11 +118,13 @@ def _has_byte_limit(text: dict[str, Any], queue: dict[str, Any]) -> bool:
 
 
 def _link_users(text: dict[str, Any]) -> set[Any]:
-    """Returns the users without a password, which log in with a certificate from another region."""
+    """Returns the users that log in from another region. An application's may lack a password too."""
     return {
         user.get("name")
         for user in as_mappings(text.get("users"))
-        if not user.get("password_hash") and not user.get("password")
+        if not user.get("password_hash")
+        and not user.get("password")
+        and re.match(r"link(:|-|$)", str(user.get("name")))
     } - {SHOVEL_USER}
 
 

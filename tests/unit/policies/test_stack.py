@@ -144,6 +144,7 @@ def test_unsafe_definitions_violate_their_rule(kept, path, values):
     ("document", "changes", "kept"),
     [
         (ORDERS, {"users.0.password_hash": "kI3GCqW5"}, True),  # an application's own user
+        (ORDERS, {"users.0.name": "pump", "permissions.0.user": "pump"}, True),  # by a certificate
         (ORDERS, {"queues.0.vhost": "other"}, True),
         # A link's user reads what is kept for its own region.
         (OUTBOUND_QUEUE, {"permissions.0.read": OUTBOUND_PATTERN}, True),
