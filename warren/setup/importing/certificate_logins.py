@@ -11,6 +11,10 @@ _TEXT = (
     "without a password, as in the old brokers: only a certificate with this common name logs in: "
     "docs/applications.md#client-certificates"
 )
+_RENAME = (
+    "without a password. The old brokers took another field of a certificate for the user's name, so rename "
+    "the user to its certificate's common name: docs/applications.md#client-certificates"
+)
 
 
 def remove_passwords(values: JsonObject, source: ImportSource, notes: Notes) -> set[str]:
@@ -37,18 +41,18 @@ def remove_passwords(values: JsonObject, source: ImportSource, notes: Notes) -> 
         for note in notes.entries
         if not (note.loc in replaced and note.text.startswith("gets a new password"))
     ]
+    # RabbitMQ's default is the distinguished name.
+    has_common_names = source.configuration.get("ssl_cert_login_from") == "common_name"
     for loc, user in zip(locs, users.values(), strict=True):
         user["password"] = "none"  # noqa: S105
-        notes.add_change(loc, _TEXT)
+        notes.add_change(loc, _TEXT if has_common_names else _RENAME)
     return set(users)
 
 
 def _takes_passwords(source: ImportSource) -> bool:
-    """MQTT and STOMP do not read `auth_mechanisms`."""
+    """MQTT and STOMP do not read `auth_mechanisms`, and prefer a client's password to its certificate."""
     keys = source.configuration
     mechanisms = {value for key, value in keys.items() if key.startswith("auth_mechanisms.")}
     return mechanisms != {"EXTERNAL"} or any(
-        keys.get(f"{protocol}.ssl_cert_login") != "true"
-        for protocol in ("mqtt", "stomp")
-        if any(str(plugin).endswith(f"_{protocol}") for plugin in source.plugins)
+        str(plugin).endswith(("_mqtt", "_stomp")) for plugin in source.plugins
     )

@@ -25,10 +25,18 @@ def list_without_password(found):
     return {name for name, user in found.users.items() if user.get("password") == "none"}
 
 
-def test_cluster_that_took_only_certificates_gets_no_passwords(export):
-    found = Import("client-certificates.yaml", export)
+def test_cluster_that_took_only_certificates_gets_no_passwords(write, export):
+    found = Import(write(f"{CA}auth_mechanisms.1 = EXTERNAL", name="a.conf"), export)
     assert list_without_password(found) == {"pump", "shop"}
     assert found.passwords.keys() == {"person"}
+    assert "rename the user to its certificate's common name" in " ".join(found.report.split())
+
+
+def test_device_keeps_the_password_that_mqtt_preferred_to_its_certificate(export):
+    found = Import("client-certificates.yaml", export)
+    assert list_without_password(found) == {"pump"}
+    assert found.passwords.keys() == {"person", "shop"}
+    assert "rename" not in found.report
     assert found.broker["client_ca"] == {"secret_name": "company-ca"}
     assert found.broker["configuration"]["additional"]["mqtt.ssl_cert_login"] is True
     assert "gets a new password" not in found.report
