@@ -1,4 +1,4 @@
-"""Refuses new limits that would drop waiting messages, and warns of declarations that have no effect."""
+"""Says what declarations do, warns of those without effect, and refuses limits that drop messages."""
 
 from __future__ import annotations
 
@@ -21,6 +21,7 @@ from warren.components.shared.argument_names import Wording, name_key, use_wordi
 from warren.components.shared.context import Context
 from warren.components.state.deployed import get_known_state
 from warren.components.state.resources import OWNED_DEFINITIONS, SECRET, ResourceKey
+from warren.components.topology.summary import describe_changes
 
 
 @dataclass(frozen=True)
@@ -39,8 +40,10 @@ class _Region:
 
 def check_stack_topology(context: Context, settings: Settings, declared_by: str | None) -> None:
     """Logs the warnings about the vhosts of an `Estate`, or without `declared_by` of a stack file."""
+    regions = _list_stack_regions(context, settings)
     with use_wording(Wording(declared_by)):
-        _warn_of_ignored(settings.topology, _list_stack_regions(context, settings), "")
+        _warn_of_ignored(settings.topology, regions, "")
+    _log_changes(settings.topology, regions)
 
 
 def find_stack_limit_losses(context: Context, settings: Settings) -> list[Loss]:
@@ -83,11 +86,18 @@ def check_vhost_topology(
         _warn_of_ignored(topology, regions, f"{component}: ")
     losses = _find_limit_losses(topology, regions)
     refuse_unaccepted(losses, accepted, Acceptance(component, "accept_loss="), accepted)
+    _log_changes(topology, regions)
     for loss in losses:
         pulumi.log.warn(loss.text)
     if state.outputs and not get_outage().may_promote:
         for unneeded in sorted({*accepted} - {loss.name for loss in losses}):
             pulumi.log.warn(describe_unneeded(unneeded))
+
+
+def _log_changes(topology: Topology, regions: Iterable[_Region]) -> None:
+    if not get_outage().holds_definitions:
+        for text in describe_changes(topology, [region.deployed for region in regions]):
+            pulumi.log.info(text)
 
 
 def _warn_of_ignored(topology: Topology, regions: Iterable[_Region], title: str) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+import pulumi
 from pulumi_kubernetes import batch, core, meta
 
 from warren.components.rabbitmq.broker.job_pod import (
@@ -52,7 +53,7 @@ def build_job_spec(
     names: BrokerNames,
     labels: Mapping[str, str],
     document: core.v1.VolumeArgs,
-    annotations: Mapping[str, str] | None = None,
+    annotations: Mapping[str, pulumi.Input[str]] | None = None,
     *,
     program: str = PROGRAM_CONFIG_MAP,
     cpu: str = JOB_CPU,

@@ -51,8 +51,8 @@ from warren.components.state.resources import (
 )
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.topology.chart_path import locate_chart
+from warren.components.topology.document_secret import create_document_secret
 from warren.components.topology.job import (
-    DOCUMENT_FILE,
     JOB,
     build_job_spec,
     mount_annotation,
@@ -165,11 +165,11 @@ class OwnedDefinitions(pulumi.ComponentResource):
         )
         text = hold_owner_document(name, self._wanted, args.needed_users)
         self._secret_name = hold_secret_name(name, args.owner.object_name)
-        secret = core.v1.Secret(
+        secret = create_document_secret(
             name,
-            metadata=self._build_metadata(name=self._secret_name),
-            string_data={DOCUMENT_FILE: pulumi.Output.secret(text.apply(pack_document))},
-            opts=add_purpose(pulumi.ResourceOptions(parent=self), Purpose.FOLLOWS_ROLES),
+            self._build_metadata(name=self._secret_name),
+            text,
+            add_purpose(pulumi.ResourceOptions(parent=self), Purpose.FOLLOWS_ROLES),
         )
         # Before the Job, so that what a failed Job has created is removed too.
         removal = self._create_removal(name, json.dumps({"owner": {**owner, **args.on_removal}}))
@@ -193,11 +193,8 @@ class OwnedDefinitions(pulumi.ComponentResource):
         needed = add_purpose(pulumi.ResourceOptions(parent=self), Purpose.NEEDED)
         part = pulumi.ComponentResource("warren:topology:AddedUsers", name, None, needed)
         text = hold_owner_document(own, self._wanted, users)
-        secret = core.v1.Secret(
-            name,
-            metadata=self._build_metadata(),
-            string_data={DOCUMENT_FILE: pulumi.Output.secret(text.apply(pack_document))},
-            opts=pulumi.ResourceOptions(parent=part),
+        secret = create_document_secret(
+            name, self._build_metadata(), text, pulumi.ResourceOptions(parent=part)
         )
         digest = pulumi.Output.unsecret(text.apply(compute_digest))
         self.job = batch.v1.Job(
@@ -225,8 +222,10 @@ class OwnedDefinitions(pulumi.ComponentResource):
         return batch.v1.Job(
             job,
             metadata=self._build_metadata(annotations={**RETRIED, _DELETED_FIRST: "true"}),
-            spec=pulumi.Output.all(self._args.cluster.facts, digest, self._secret_name).apply(
-                lambda known: _build_applying_spec(*known)
+            # With a new password the digest is unknown. If the whole spec were, a preview would list its
+            # fields as deleted.
+            spec=self._args.cluster.facts.apply(
+                lambda facts: _build_applying_spec(facts, digest, self._secret_name)
             ),
             opts=opts,
         )
@@ -260,8 +259,11 @@ class OwnedDefinitions(pulumi.ComponentResource):
 
     def _add_agent_configuration(self, name: str) -> None:
         args = self._args
-        region = args.cluster.facts.apply(
-            lambda facts: {**args.agent_configuration, "region": facts.region}
+        key = f"owner.{args.owner.digest}"
+        text = args.cluster.facts.apply(
+            lambda facts: json.dumps(
+                {**args.agent_configuration, "region": facts.region}, sort_keys=True
+            )
         )
         core.v1.ConfigMapPatch(
             name,
@@ -271,14 +273,16 @@ class OwnedDefinitions(pulumi.ComponentResource):
                 self._namespace,
                 args.cluster.read("agent_config"),
             ),
+            # If every change is hidden, Pulumi prints the whole resource instead.
             data={
-                f"owner.{args.owner.digest}.json": region.apply(
-                    lambda known: pack_document(json.dumps(known, sort_keys=True))
-                )
+                f"{key}.json": text.apply(pack_document),
+                f"{key}.digest": text.apply(compute_digest),
             },
             opts=pulumi.ResourceOptions(
                 parent=self,
                 depends_on=[self.job],
+                # Pulumi compares its lists by position, so a new queue would read as a renamed one.
+                hide_diffs=[f'data["{key}.json"]'],
                 deleted_with=args.cluster.resource,
             ),
         )
@@ -320,14 +324,16 @@ def _name_job(name: str, owner: OwnerName) -> str:
     return shorten_name(name if valid == name else f"{valid}-{owner.digest}".lstrip("-"), 54)
 
 
-def _build_applying_spec(facts: ClusterFacts, digest: str, secret: str) -> batch.v1.JobSpecArgs:
+def _build_applying_spec(
+    facts: ClusterFacts, digest: pulumi.Input[str], secret: str
+) -> batch.v1.JobSpecArgs:
     spec = _build_spec(facts, mount_document(secret), {DIGEST_ANNOTATION: digest})
     spec.backoff_limit = 1  # each attempt may wait minutes for a link
     return hold_job_pod(facts.context.resource_name(facts.region), spec)
 
 
 def _build_spec(
-    facts: ClusterFacts, document: core.v1.VolumeArgs, annotations: Mapping[str, str]
+    facts: ClusterFacts, document: core.v1.VolumeArgs, annotations: Mapping[str, pulumi.Input[str]]
 ) -> batch.v1.JobSpecArgs:
     labels = JOB.labels(facts.context, facts.region)
     names = BrokerNames(facts.context.namespace)

@@ -19,7 +19,8 @@ Document = Mapping[str, Sequence[Definition]]
 _Objects = set[tuple[str, str]]
 """Each object's section, and its JSON."""
 
-_RESERVED = ("warren.", "warren-load-", "federation: ")
+RESERVED = ("warren.", "warren-load-", "federation: ")
+"""How the names of the objects of warren and of links begin."""
 _QUEUE_POLICY = "warren.queue."
 _COMPONENTS = ("operator_policy", "vhost-limits")
 _IDENTITY = ("vhost", "component", "name", "user", "exchange")
@@ -108,7 +109,7 @@ def _is_followed(section: str, item: Definition, excluded: Collection[str]) -> b
     return not (
         vhost in excluded
         or user.startswith("link:")
-        or any(name.startswith(_RESERVED) for name in (user, vhost, *names))
+        or any(name.startswith(RESERVED) for name in (user, vhost, *names))
         or (section == "parameters" and item["component"] not in _COMPONENTS)
     )
 

@@ -24,7 +24,6 @@ from warren.components.settings.models.broker.broker import Broker as BrokerSett
 from warren.components.settings.models.topology.users import ADMIN
 from warren.components.shared.client_settings import ClientOutputs
 from warren.components.shared.context import Context
-from warren.components.shared.document_compression import pack_document
 from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.kubernetes import (
     pack_erlang_program,
@@ -39,6 +38,7 @@ from warren.components.state.receipts import (
 )
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.state.resources import SECRET, TOPOLOGY, ResourceKey, read_property
+from warren.components.topology.document_secret import create_document_secret
 from warren.components.topology.job import JOB, PROGRAM_CONFIG_MAP, build_job_spec, mount_document
 from warren.components.topology.user_secrets import (
     UserSecretsArgs,
@@ -116,11 +116,11 @@ class Topology(pulumi.ComponentResource):
         users = create_user_secrets(
             name, secrets, self.credentials, pulumi.ResourceOptions(parent=self, depends_on=serving)
         )
-        document = core.v1.Secret(
+        document = create_document_secret(
             f"{name}-definitions",
-            metadata=self._build_metadata("rabbitmq-definitions"),
-            string_data={"definitions.json": args.document.apply(pack_document)},
-            opts=for_roles,
+            self._build_metadata("rabbitmq-definitions"),
+            args.document,
+            for_roles,
         )
         script = core.v1.ConfigMap(
             f"{name}-reconcile",

@@ -13,9 +13,11 @@ from dataclasses import dataclass, field
 import pulumi
 import pulumi_random as random
 
+from warren.components.hold.outage import get_outage
 from warren.components.settings.models.topology.users import ADMIN, MONITORING, User, object_name
 from warren.components.shared.inputs import mark_missing_as_unknown
-from warren.components.state.resources import USERS
+from warren.components.state.deployed import get_known_state
+from warren.components.state.resources import PASSWORD, USERS, ResourceKey, read_property
 from warren.components.topology.passwords import render_boot_definitions
 
 
@@ -80,12 +82,12 @@ class Users(pulumi.ComponentResource):
             )
         super().__init__(USERS, name, None, opts)
         self.roles = add_builtin_users(args.declared)
+        self._generations = args.generations
+        self._rotated: set[str] = set()
         self.shared = {
             user: pulumi.Output.secret(args.given[user])
             if role.password == "given"  # noqa: S105
-            else self._generate_password(
-                f"{name}-{object_name(user)}", args.generations.get(user, 1)
-            )
+            else self._generate_password(f"{name}-{object_name(user)}", user)
             for user, role in self.roles.items()
             if not role.is_operator and role.password in ("generated", "given")
         }
@@ -97,9 +99,7 @@ class Users(pulumi.ComponentResource):
         self.operators = {
             region: {
                 # No `object_name` has an '@'.
-                user: self._generate_password(
-                    f"{name}-{object_name(user)}@{region}", args.generations.get(user, 1)
-                )
+                user: self._generate_password(f"{name}-{object_name(user)}@{region}", user)
                 for user, role in self.roles.items()
                 if role.is_operator
             }
@@ -111,13 +111,21 @@ class Users(pulumi.ComponentResource):
             )
             for region, passwords in self.operators.items()
         }
+        for user in () if get_outage().is_failover else sorted(self._rotated):
+            pulumi.log.info(
+                f"Gives the user {user!r} a new password, which closes its connections."
+            )
         self.register_outputs({"users": sorted(self.roles)})
 
     def passwords_in(self, region: str) -> dict[str, pulumi.Output[str]]:
         """Returns the known passwords of all users in a region, by name."""
         return {**self.shared, **self.operators[region]}
 
-    def _generate_password(self, name: str, generation: int) -> pulumi.Output[str]:
+    def _generate_password(self, name: str, user: str) -> pulumi.Output[str]:
+        generation = self._generations.get(user, 1)
+        deployed = get_known_state().find_outputs(ResourceKey((USERS, PASSWORD), name))
+        if deployed and int(read_property(deployed, "keepers", "generation") or 1) != generation:
+            self._rotated.add(user)
         password = random.RandomPassword(
             name,
             length=32,
