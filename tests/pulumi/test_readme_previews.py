@@ -45,7 +45,7 @@ def test_each_preview_is_short_and_the_update_names_the_queue_that_it_keeps(star
 
     def check_preview(title, program, sentence):
         stack.write_text(program)
-        said = site.run("bash", "-e", "-c", PREVIEW, cwd=stack.directory)
+        said = site.run("bash", "-e", "-c", f"exec 2>&1\n{PREVIEW}", cwd=stack.directory)
         lines = list_preview_lines(said)
         print(f"{title}: {len(lines)} lines")
         assert sentence in said
