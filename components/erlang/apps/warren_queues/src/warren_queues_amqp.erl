@@ -2,7 +2,7 @@
 %% returns to its queue when the channel closes.
 -module(warren_queues_amqp).
 
--export([find_queue/2, count/1, with_channels/3, take/3]).
+-export([find_queue/2, count/1, query/2, with_channels/3, take/3]).
 
 -export_type([queue/0]).
 
@@ -26,9 +26,7 @@ count(Queue) ->
     Server = amqqueue:get_pid(Queue),
     try
         case amqqueue:get_type(Queue) of
-            rabbit_quorum_queue ->
-                {ok, Counts, _} = ra:consistent_query(Server, {rabbit_fifo, query_stat, []}, ?TIMEOUT),
-                Counts;
+            rabbit_quorum_queue -> element(1, query(Queue, query_stat));
             rabbit_stream_queue ->
                 #{first_chunk_id := First, committed_offset := Last} =
                     erpc:call(node(Server), osiris, get_stats, [Server], ?TIMEOUT),
@@ -39,6 +37,26 @@ count(Queue) ->
         end
     catch
         _:_ -> throw({failure, silent, element(4, amqqueue:get_name(Queue))})
+    end.
+
+%% Returns what a function of rabbit_fifo says of a quorum queue's present state, and the queue's leader.
+%%
+%% During an upgrade the state has an earlier form. A consistent query would then end the leader, while a
+%% local one only fails, and the leader's own RabbitMQ knows the module for that form.
+-spec query(queue(), atom()) -> {term(), {atom(), node()}}.
+query(Queue, Function) ->
+    maybe
+        {ok, _, {_, Node} = Leader} ?=
+            ra:consistent_query(amqqueue:get_pid(Queue), {erlang, is_tuple, []}, ?TIMEOUT),
+        {ok, {_, Value}, _} ?=
+            case ra:local_query(Leader, fun rabbit_fifo:Function/1, ?TIMEOUT) of
+                {error, function_clause} ->
+                    erpc:call(Node, rabbit_fifo_client, local_query, [Leader, Function], ?TIMEOUT);
+                Answer -> Answer
+            end,
+        {Value, Leader}
+    else
+        _ -> throw({failure, silent, element(4, amqqueue:get_name(Queue))})
     end.
 
 %% A stream can only be read on a broker that has a member of it.
@@ -69,8 +87,10 @@ take(Channel, Queue, Count) ->
         %% basic.get would write to the disks for each message, and a single active consumer forbids it.
         rabbit_quorum_queue ->
             Tag = subscribe(Channel, Name, Count, []),
-            Consumer = warren_queues_stored:find_consumer(Queue, Tag),
-            warren_queues_stored:attach(consume(Channel, Tag, Count), Queue, Consumer);
+            %% The queue no longer lists a consumer that is cancelled.
+            {Consumers, Leader} = query(Queue, query_consumers),
+            Keys = [Key || Key := Info <- Consumers, element(2, Info) =:= Tag],
+            warren_queues_stored:attach(consume(Channel, Tag, Count), Queue, {Leader, Keys});
         rabbit_stream_queue ->
             Tag = subscribe(Channel, Name, Count, [{<<"x-stream-offset">>, longstr, <<"first">>}]),
             consume(Channel, Tag, Count);

@@ -13,8 +13,6 @@
 -type room() :: {integer() | infinity, integer() | infinity}.
 
 -define(UNLIMITED, {infinity, infinity}).
-%% Milliseconds to wait for a queue's answer.
--define(TIMEOUT, 10_000).
 %% Bytes for the header that a redrive adds.
 -define(ADDED, 64).
 
@@ -34,8 +32,7 @@ measure(Queue) ->
 %% Counts as rabbit_fifo:is_over_limit/1 does.
 -spec measure_quorum(queue()) -> room().
 measure_quorum(Queue) ->
-    {ok, #{config := Config} = State, _} =
-        ra:consistent_query(amqqueue:get_pid(Queue), {rabbit_fifo, overview, []}, ?TIMEOUT),
+    {#{config := Config} = State, _} = warren_queues_amqp:query(Queue, overview),
     Sum = fun(Keys) -> lists:sum([maps:get(Key, State) || Key <- Keys]) end,
     case Config of
         #{overflow_strategy := reject_publish} -> ?UNLIMITED;

@@ -3,43 +3,34 @@
 %% A channel converts it to AMQP 0-9-1, which has no `subject`, no footer, and no type of an ID.
 -module(warren_queues_stored).
 
--export([find_consumer/2, attach/3, publish_all/2]).
+-export([attach/3, publish_all/2]).
 
 -type queue() :: warren_queues_amqp:queue().
 -type message() :: warren_queues_message:message().
 -type answer() :: sent | refused | unconfirmed | missing.
 
-%% Milliseconds to wait for a queue's answer, and for a confirm.
--define(TIMEOUT, 10_000).
+%% Milliseconds to wait for a confirm.
 -define(CONFIRM_TIMEOUT, 60_000).
 
-%% Returns the key under which a quorum queue knows a consumer that is not cancelled yet.
--spec find_consumer(queue(), Tag :: binary()) -> term().
-find_consumer(Queue, Tag) ->
-    case ra:consistent_query(amqqueue:get_pid(Queue), {rabbit_fifo, query_consumers, []}, ?TIMEOUT) of
-        {ok, Consumers, Leader} -> {Leader, [Key || Key := Info <- Consumers, element(2, Info) =:= Tag]};
-        _ -> fail(Queue)
-    end.
-
 %% Adds the key `stored` to those that need it. Messages: all that the consumer has got, in their order, by
-%% which the queue numbers them.
--spec attach([message()], queue(), Consumer :: term()) -> [message()].
+%% which the queue numbers them. Consumer: the queue's leader, and its keys for that consumer.
+-spec attach([message()], queue(), Consumer :: {term(), [term()]}) -> [message()].
 attach([], _, _) -> [];
 attach(Messages, Queue, Consumer) ->
     maybe
         {Leader, [Key]} ?= Consumer,
         {ok, Found} ?= ra:aux_command(Leader, {get_checked_out, Key, lists:seq(0, length(Messages) - 1)}),
         true ?= length(Found) =:= length(Messages),
+        %% A channel would refuse a larger one also where it only goes to the end of its own queue.
+        Largest = persistent_term:get(max_message_size),
         [case Stored of
-             {mc, Protocol, _, _} when Protocol =/= mc_amqpl -> Message#{stored => Stored};
+             {mc, Protocol, _, _} when Protocol =/= mc_amqpl; byte_size(Body) > Largest ->
+                 Message#{stored => Stored};
              _ -> Message
-         end || {Message, {_, {_, Stored}}} <- lists:zip(Messages, Found)]
+         end || {#{body := Body} = Message, {_, {_, Stored}}} <- lists:zip(Messages, Found)]
     else
-        _ -> fail(Queue)
+        _ -> throw({failure, silent, element(4, amqqueue:get_name(Queue))})
     end.
-
--spec fail(queue()) -> no_return().
-fail(Queue) -> throw({failure, silent, element(4, amqqueue:get_name(Queue))}).
 
 %% Returns the queue's answer to each. A queue numbers the messages of each process, so each call has its own.
 -spec publish_all([message()], queue()) -> [answer()].
@@ -55,8 +46,30 @@ publish_all(Messages, Queue) ->
 
 -spec publish({pos_integer(), term()}, queue(), {term(), map()}) -> {term(), map()}.
 publish({Number, Stored}, Queue, {Client, Answers}) ->
-    {ok, Next, Actions} = rabbit_queue_type:deliver([Queue], Stored, #{correlation => Number}, Client),
-    {Next, maps:merge(Answers, read_answers(Actions))}.
+    HasPlugin = ets:whereis(warren_replication_status) =/= undefined,
+    case if HasPlugin -> intercept(Stored, Queue); true -> {ok, Stored} end of
+        refused -> {Client, Answers#{Number => refused}};
+        {ok, Message} ->
+            Options = #{correlation => Number},
+            {ok, Next, Actions} = rabbit_queue_type:deliver([Queue], Message, Options, Client),
+            {Next, maps:merge(Answers, read_answers(Actions))}
+    end.
+
+%% Does what the plugin does in a channel: it waits for a promotion's older messages, ranks the priority for a
+%% converted queue, and refuses while a synchronous queue has no standby. It finds the queue by routing.
+-spec intercept(term(), queue()) -> {ok, term()} | refused.
+intercept(Stored, Queue) ->
+    {resource, Vhost, queue, Name} = amqqueue:get_name(Queue),
+    [Order, Priorities, Refusal] =
+        [warren_replication_order, warren_replication_priorities, warren_replication_refusal],
+    Routed = mc:set_annotation(x, <<>>, mc:set_annotation(rk, [Name], Stored)),
+    Pass = fun({Module, Way}, Message) -> Module:intercept(Message, #{vhost => Vhost}, Way, #{}) end,
+    Ranked = lists:foldl(Pass, Routed, [{Priorities, outgoing}, {Order, incoming}, {Priorities, incoming}]),
+    case Refusal:find_refusing(Vhost, Ranked) of
+        [] -> {ok, mc:set_annotation(x, mc:exchange(Stored),
+                                     mc:set_annotation(rk, mc:routing_keys(Stored), Ranked))};
+        _ -> refused
+    end.
 
 -spec await_answers(non_neg_integer(), term(), map()) -> #{pos_integer() => answer()}.
 await_answers(Count, _, Answers) when map_size(Answers) =:= Count -> Answers;
