@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from warren.components.settings.load import merge_common_broker
+from warren.components.settings.rabbitmq.tested_series import choose_series
 from warren.errors import WarrenError
 from warren.project.project import locate_stack_folder
 from warren.project.stack_text import format_stack_file
@@ -91,6 +92,9 @@ def _convert_stack_file(text: bytes, remarks: Remarks) -> bytes:
             "Name a newer --image or only one --region, or add --stack-file.",
             2,
         )
+    # Otherwise the program would pass the default image's series for any image.
+    if image := values["broker"].get("image"):
+        values["broker"].setdefault("version", choose_series(image))
     regions = merge_common_broker(values)["regions"]
     config["mq:regions"] = {
         name: _convert_region(one, values["broker"]) for name, one in regions.items()

@@ -13,6 +13,7 @@ from tests.support.pages import read_blocks
 from warren import testing
 from warren.cli import app as cli
 from warren.components.settings import parse
+from warren.components.settings.rabbitmq.tested_series import choose_series
 from warren.errors import WarrenError
 
 EAST = ("--region", "east=kind-east")
@@ -95,6 +96,12 @@ def test_a_further_stack_is_of_its_projects_kind(first, tmp_path):
     dev, staging = (tmp_path / f"Pulumi.{name}.yaml" for name in ("dev", "staging"))
     assert staging.read_text("utf-8") == dev.read_text("utf-8")
     assert (tmp_path / "clusters.py").exists() == (first == "--components")
+
+
+def test_a_program_does_not_take_an_image_without_a_series_for_the_newest(tmp_path):
+    run_command("init", *EAST, *ALLOW, "--image", "example.com/mq:own", "--cwd", str(tmp_path))
+    config = yaml.safe_load((tmp_path / "Pulumi.dev.yaml").read_text("utf-8"))["config"]
+    assert config["mq:brokers"]["version"] == choose_series("example.com/mq:own") != "4.4"
 
 
 def test_files_that_exist_are_kept(tmp_path):
