@@ -43,7 +43,7 @@ def check_stack_topology(context: Context, settings: Settings, declared_by: str 
     regions = _list_stack_regions(context, settings)
     with use_wording(Wording(declared_by)):
         _warn_of_ignored(settings.topology, regions, "")
-    _log_changes(settings.topology, regions)
+    _log_changes(settings.topology, regions, context.prefix)
 
 
 def find_stack_limit_losses(context: Context, settings: Settings) -> list[Loss]:
@@ -94,9 +94,13 @@ def check_vhost_topology(
             pulumi.log.warn(describe_unneeded(unneeded))
 
 
-def _log_changes(topology: Topology, regions: Iterable[_Region]) -> None:
-    if not get_outage().holds_definitions:
-        for text in describe_changes(topology, [region.deployed for region in regions]):
+def _log_changes(topology: Topology, regions: Iterable[_Region], prefix: str = "") -> None:
+    """`prefix` is what the state has before the regions' names."""
+    outage = get_outage()
+    # A lost region keeps its document, so each update would name the same changes again.
+    deployed = {one.name: one.deployed for one in regions if prefix + one.name not in outage.lost}
+    if not outage.holds_definitions:
+        for text in describe_changes(topology, deployed):
             pulumi.log.info(text)
 
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
-
 import pulumi
 from pulumi_kubernetes import core, meta
 
@@ -39,13 +37,10 @@ def _show_unknown_as_data(
 
     async def choose_data() -> object:
         # It stays an Output for its dependencies, which an update compares with those of a saved plan.
-        return (
-            None if await content.is_known() else {DOCUMENT_FILE: pulumi.Output.unsecret(content)}
-        )
+        return None if await content.is_known() else pulumi.Output.unsecret(content)
 
-    # As an Output, the map would be unknown as a whole.
     fields = {
-        "string_data": asyncio.ensure_future(choose_string_data()),
-        "data": asyncio.ensure_future(choose_data()),
+        "string_data": pulumi.Output.from_input(choose_string_data()),
+        "data": {DOCUMENT_FILE: pulumi.Output.from_input(choose_data())},
     }
     return pulumi.ResourceTransformationResult({**args.props, **fields}, args.opts)

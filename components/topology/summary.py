@@ -2,49 +2,56 @@
 
 from __future__ import annotations
 
+import itertools
+import operator
 import shlex
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping
 
-from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.topology.revision import RESERVED, Document
 
 _NAMED = 10
 """The most names in one sentence."""
 
 
-def describe_changes(topology: Topology, deployed: Sequence[Document]) -> Iterator[str]:
-    """Yields a sentence for the new queues, the new users, and each vhost with queues that are removed.
+def describe_changes(topology: Topology, deployed: Mapping[str, Document]) -> Iterator[str]:
+    """Yields a sentence for the new users, and for each vhost's new queues and removed ones.
 
     Args:
-        deployed: the documents of the topology's regions; an empty one for a new region.
+        deployed: the documents of the regions that the update changes, by name; empty for a new region.
     """
-    if not any(deployed):
-        return
-    queues = {
-        (item["vhost"], item["name"])
-        for document in deployed
-        for item in document.get("queues", ())
-        if not item["name"].startswith(RESERVED)
-    }
+    documents = {region: document for region, document in deployed.items() if document}
     users = {
         item[key]
-        for document in deployed
+        for document in documents.values()
         for section, key in (("users", "name"), ("permissions", "user"))
         for item in document.get(section, ())
     }
-    if added := topology.users.keys() - users:
-        yield f"Adds {_list_names('user', added)}."
-    for vhost in sorted({*topology.vhosts, *(vhost for vhost, _ in queues)}):
-        old = {name for place, name in queues if place == vhost}
-        new = {*topology.vhosts[vhost].queues} if vhost in topology.vhosts else set[str]()
-        if added := new - old:
-            yield f"Adds {_list_names('queue', added)} to the vhost {vhost!r}."
-        if removed := old - new:
-            command = shlex.join(["rabbitmqctl", "--vhost", vhost, "delete_queue", min(removed)])
-            yield (
-                f"No longer declares {_list_names('queue', removed)} of the vhost {vhost!r}. A queue with "
-                f"messages or consumers is kept: `warren queues` counts them, and `{command}` deletes it."
-            )
+    added: set[tuple[str, str]] = set()
+    removed: set[tuple[str, str]] = set()
+    declared_users: set[str] = set()
+    for region, document in documents.items():
+        regional = topology_in_region(topology, region)
+        new = {(name, queue) for name, vhost in regional.vhosts.items() for queue in vhost.queues}
+        old = {(item["vhost"], item["name"]) for item in document.get("queues", ())}
+        added |= new - old
+        removed |= {(vhost, name) for vhost, name in old - new if not name.startswith(RESERVED)}
+        declared_users |= regional.users.keys()
+    if names := declared_users - users:
+        yield f"Adds {_list_names('user', names)}."
+    for vhost, names in _group_by_vhost(added):
+        yield f"Adds {_list_names('queue', names)} to the vhost {vhost!r}."
+    for vhost, names in _group_by_vhost(removed):
+        command = shlex.join(["rabbitmqctl", "--vhost", vhost, "delete_queue", min(names)])
+        yield (
+            f"No longer declares {_list_names('queue', names)} of the vhost {vhost!r}. A queue with "
+            f"messages or consumers is kept: `warren queues` counts them, and `{command}` deletes it."
+        )
+
+
+def _group_by_vhost(queues: Collection[tuple[str, str]]) -> Iterator[tuple[str, set[str]]]:
+    for vhost, group in itertools.groupby(sorted(queues), key=operator.itemgetter(0)):
+        yield vhost, {name for _, name in group}
 
 
 def _list_names(noun: str, names: Collection[str]) -> str:
