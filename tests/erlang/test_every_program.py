@@ -89,6 +89,7 @@ DEFECTS = {
 IN_A_BROKER = {
     *(f"warren_cluster_{name}" for name in ("secrets", "steps", "survey")),
     *(f"warren_queues_{name}" for name in ("amqp", "login", "reader", "redrive")),
+    *(f"warren_queues_{name}" for name in ("room", "stored")),
     "warren_watchdog",
     "warren_replication",
     *(f"warren_replication_{name}" for name in ("alarms", "amqp", "catalog", "objects", "queues")),
