@@ -83,7 +83,11 @@ def run_own_test(project, file):
 def test_own_test_and_policies_pass_after_each_change(cloud, tmp_path, request):
     request.addfinalizer(gc.enable)  # `warren plan` turns the collector off
     project = tmp_path / "mq"
-    assert CliRunner().invoke(app, ["template", "--cloud", cloud, "--to", str(project)]).stdout
+    assert (
+        CliRunner()
+        .invoke(app, ["template", "--stack-file", "--cloud", cloud, "--to", str(project)])
+        .stdout
+    )
     (project / "Pulumi.yaml").write_text("name: mq\nruntime: python\n", "utf-8")
     file = project / "Pulumi.prod.yaml"
     stack = yaml.safe_load(file.read_text("utf-8"))
