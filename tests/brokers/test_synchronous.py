@@ -6,6 +6,7 @@ import shutil
 import pytest
 
 from tests.brokers.cluster import make_bodies
+from tests.brokers.commands import reach_broker
 from tests.brokers.ledger import Ledger
 from tests.brokers.oracle.amqp10 import consume_amqp10
 from tests.brokers.regions import run_regions
@@ -17,6 +18,15 @@ from tests.brokers.synchronous import (
     is_confirmed,
 )
 from tests.brokers.waiting import wait_for_value, wait_until
+from warren.maintain.queues.calls import call_in_broker
+
+# A gate that has closed would refuse a message before any confirm waits.
+_KEEP_GATE_OPEN = """
+register(holder, spawn(fun() ->
+    erlang:suspend_process(whereis(warren_replication_refusal)),
+    receive release -> ok end
+end))
+"""
 
 
 def test_the_standby_has_a_new_queues_first_message_when_any_protocol_confirms_it(pair):
@@ -46,6 +56,29 @@ def test_a_message_that_dies_at_once_is_confirmed_only_when_the_standby_has_it(p
     wait_until(lambda: b"payment" in pair.primary.consume("dead"))
     pair.heal()
     pair.wait_until_handed_over(pair.standby)
+
+
+def test_a_redriven_message_of_amqp_1_0_stays_until_the_standby_has_it(pair, monkeypatch):
+    pair.synchronize(seconds=BRIEF)
+    pair.primary.declare("sync.work")
+    declare_subscriber(pair.primary, "amqp10")
+    assert is_accepted(pair.primary, "amqp10")
+    region = reach_broker(pair.primary, monkeypatch)
+
+    def redrive():
+        arguments = ("/", "sync.amqp10", "sync.work", None)
+        return call_in_broker(region, "redrive", "run", *arguments)["fates"]
+
+    pair.primary.evaluate(_KEEP_GATE_OPEN)
+    try:
+        pair.cut(pair.standby)
+        assert redrive() == [["refused", "sync.work", 1]]
+    finally:
+        pair.primary.evaluate("holder ! release")
+    pair.primary.wait_for_gate("all")
+    assert redrive() == [["refused", "sync.work", 1]]
+    pair.heal()
+    wait_until(lambda: redrive() == [["sent", "sync.work", 1]])
 
 
 def test_the_primary_goes_on_alone_only_after_that_is_recorded_and_comes_back_by_itself(pair):

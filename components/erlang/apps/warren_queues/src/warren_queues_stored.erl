@@ -33,15 +33,22 @@ attach(Messages, Queue, Consumer) ->
     end.
 
 %% Returns the queue's answer to each. A queue numbers the messages of each process, so each call has its own.
+%% That process is ended with the wait: one that a promotion holds up would deliver its messages later.
 -spec publish_all([message()], queue()) -> [answer()].
 publish_all(Messages, Queue) ->
     Numbered = lists:enumerate([Stored || #{stored := Stored} <- Messages]),
     Publish = fun() ->
                       {Client, Answers} = lists:foldl(fun(One, Sent) -> publish(One, Queue, Sent) end,
                                                       {rabbit_queue_type:init(), #{}}, Numbered),
-                      await_answers(length(Numbered), Client, Answers)
+                      exit({answers, await_answers(length(Numbered), Client, Answers)})
               end,
-    Answers = try erpc:call(node(), Publish, 2 * ?CONFIRM_TIMEOUT) catch _:_ -> #{} end,
+    {Publisher, Monitor} = spawn_monitor(Publish),
+    {ok, Timer} = timer:kill_after(2 * ?CONFIRM_TIMEOUT, Publisher),
+    Answers = receive
+                  {'DOWN', Monitor, _, _, {answers, Given}} -> Given;
+                  {'DOWN', Monitor, _, _, _} -> #{}
+              end,
+    _ = timer:cancel(Timer),
     [maps:get(Number, Answers, unconfirmed) || {Number, _} <- Numbered].
 
 -spec publish({pos_integer(), term()}, queue(), {term(), map()}) -> {term(), map()}.
@@ -56,18 +63,21 @@ publish({Number, Stored}, Queue, {Client, Answers}) ->
     end.
 
 %% Does what the plugin does in a channel: it waits for a promotion's older messages, ranks the priority for a
-%% converted queue, and refuses while a synchronous queue has no standby. It finds the queue by routing.
+%% converted queue, and makes a synchronous queue's confirms wait for the standby. It finds the queue by
+%% routing, and refuses a message by routing it elsewhere.
 -spec intercept(term(), queue()) -> {ok, term()} | refused.
 intercept(Stored, Queue) ->
     {resource, Vhost, queue, Name} = amqqueue:get_name(Queue),
-    [Order, Priorities, Refusal] =
-        [warren_replication_order, warren_replication_priorities, warren_replication_refusal],
+    [Order, Priorities, Publishers] =
+        [warren_replication_order, warren_replication_priorities, warren_replication_publishers],
     Routed = mc:set_annotation(x, <<>>, mc:set_annotation(rk, [Name], Stored)),
-    Pass = fun({Module, Way}, Message) -> Module:intercept(Message, #{vhost => Vhost}, Way, #{}) end,
-    Ranked = lists:foldl(Pass, Routed, [{Priorities, outgoing}, {Order, incoming}, {Priorities, incoming}]),
-    case Refusal:find_refusing(Vhost, Ranked) of
-        [] -> {ok, mc:set_annotation(x, mc:exchange(Stored),
-                                     mc:set_annotation(rk, mc:routing_keys(Stored), Ranked))};
+    Context = #{vhost => Vhost, protocol => amqp10},
+    Pass = fun({Module, Way}, Message) -> Module:intercept(Message, Context, Way, #{}) end,
+    Passed = lists:foldl(Pass, Routed, [{Priorities, outgoing}, {Order, incoming}, {Priorities, incoming},
+                                        {Publishers, incoming}]),
+    case mc:routing_keys(Passed) of
+        [Name] -> {ok, mc:set_annotation(x, mc:exchange(Stored),
+                                         mc:set_annotation(rk, mc:routing_keys(Stored), Passed))};
         _ -> refused
     end.
 
@@ -75,6 +85,8 @@ intercept(Stored, Queue) ->
 await_answers(Count, _, Answers) when map_size(Answers) =:= Count -> Answers;
 await_answers(Count, Client, Answers) ->
     receive
+        %% From warren_replication_publishers, and before any answer of the queue.
+        {system, _, {replace_state, Replace}} -> await_answers(Count, Replace(Client), Answers);
         {'$gen_cast', {queue_event, Name, Event}} ->
             case rabbit_queue_type:handle_event(Name, Event, Client) of
                 {ok, Next, Actions} -> await_answers(Count, Next, maps:merge(Answers, read_answers(Actions)));
