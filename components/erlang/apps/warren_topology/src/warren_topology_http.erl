@@ -23,6 +23,10 @@
 
 %% Milliseconds between attempts.
 -define(PAUSE, 2000).
+%% Milliseconds for a request, and more for a large one: an import has all bindings, which RabbitMQ stores
+%% one at a time. A binding has about 130 bytes.
+-define(TIMEOUT, 30_000).
+-define(BYTES_PER_MILLISECOND, 8).
 
 %% A client that verifies the server against CaFile and logs in as User.
 -spec connect(string(), string(), binary(), string()) -> client().
@@ -35,8 +39,11 @@ connect(Base, User, Password, CaFile) ->
     Match = public_key:pkix_verify_hostname_match_fun(https),
     Tls = [{verify, verify_peer}, {cacertfile, CaFile}, {depth, 2},
            {customize_hostname_check, [{match_fun, Match}]}],
-    Options = [{ssl, Tls}, {timeout, 30000}, {connect_timeout, 5000}],
-    new_client(Base, fun(Method, Url, Body) -> send(Method, Url, Headers, Body, Options) end, ?PAUSE).
+    Send = fun(Method, Url, Body) ->
+                   Timeout = ?TIMEOUT + byte_size(Body) div ?BYTES_PER_MILLISECOND,
+                   send(Method, Url, Headers, Body, [{ssl, Tls}, {timeout, Timeout}, {connect_timeout, 5000}])
+           end,
+    new_client(Base, Send, ?PAUSE).
 
 %% A client with another way to send requests, for tests.
 -spec new_client(string(), send(), non_neg_integer()) -> client().
