@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import itertools
 import operator
-import shlex
 from collections.abc import Collection, Iterator, Mapping
 
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
@@ -42,10 +41,9 @@ def describe_changes(topology: Topology, deployed: Mapping[str, Document]) -> It
     for vhost, names in _group_by_vhost(added):
         yield f"Adds {_list_names('queue', names)} to the vhost {vhost!r}."
     for vhost, names in _group_by_vhost(removed):
-        command = shlex.join(["rabbitmqctl", "--vhost", vhost, "delete_queue", min(names)])
         yield (
             f"No longer declares {_list_names('queue', names)} of the vhost {vhost!r}. A queue with "
-            f"messages or consumers is kept: `warren queues` counts them, and `{command}` deletes it."
+            "messages or consumers is kept: `warren status` counts its messages, and says how to delete it."
         )
 
 

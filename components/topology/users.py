@@ -113,7 +113,7 @@ class Users(pulumi.ComponentResource):
         }
         for user in () if get_outage().is_failover else sorted(self._rotated):
             pulumi.log.info(
-                f"Gives the user {user!r} a new password, which closes its connections."
+                f"Gives the user {user!r} a new password, which closes any connection that it has."
             )
         self.register_outputs({"users": sorted(self.roles)})
 

@@ -32,7 +32,7 @@ def test_added_and_removed_queues_are_named_but_no_backlog(say, form):
     added, removed = say(write_program(form, SHOP), write_program(form, changed))
     assert added == "Adds the queue 'invoices' to the vhost 'shop'."
     assert removed.startswith("No longer declares the queue \"it's old\" of the vhost 'shop'.")
-    assert """`rabbitmqctl --vhost shop delete_queue 'it'"'"'s old'`""" in removed
+    assert "is kept: `warren status`" in removed
 
 
 def test_a_new_user_and_a_new_password_are_named_once(say):
@@ -41,7 +41,7 @@ def test_a_new_user_and_a_new_password_are_named_once(say):
     before, after = (write_program("components", SHOP | one) for one in ({"users": users}, more))
     assert say(before, after) == [
         "Adds the user 'pump'.",
-        "Gives the user 'worker' a new password, which closes its connections.",
+        "Gives the user 'worker' a new password, which closes any connection that it has.",
     ]
     assert say(after, after) == []
 
