@@ -16,7 +16,7 @@ WITHIN_A_TEST, BETWEEN_TESTS = 1_000_000, 20_000
 """New objects that start a garbage collection."""
 
 GROWTH = 1.5
-"""Factor by which the frozen objects grow until all of them are walked again."""
+"""Factor by which the memory in use grows until the frozen objects are walked again."""
 
 _STACK_TRACES = {
     "_get_stack_trace": source_pb2.StackTrace,
@@ -24,7 +24,7 @@ _STACK_TRACES = {
 }
 """The function of the pinned SDK, and that of the newest one."""
 
-_frozen_after_walks = [0]
+_blocks_after_walks = [0]
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -94,10 +94,10 @@ def pytest_runtest_logfinish() -> None:
     gc.set_threshold(WITHIN_A_TEST)
     young, collections, _ = gc.get_count()
     if young > BETWEEN_TESTS or collections:
-        must_walk_all = gc.get_freeze_count() > GROWTH * _frozen_after_walks[-1]
-        if must_walk_all:
-            gc.unfreeze()
         gc.collect()
+        # `gc.get_freeze_count()` would walk them to count them, which takes longer than most tests.
+        if sys.getallocatedblocks() > GROWTH * _blocks_after_walks[-1]:
+            gc.unfreeze()
+            gc.collect()
+            _blocks_after_walks.append(sys.getallocatedblocks())
         gc.freeze()
-        if must_walk_all:
-            _frozen_after_walks.append(gc.get_freeze_count())
