@@ -1,5 +1,8 @@
 """Updates a state under mocks by the code of the oldest release whose stacks today's code takes over."""
 
+import atexit
+import contextlib
+import functools
 import json
 import subprocess
 import sys
@@ -23,11 +26,18 @@ print(json.dumps(reveal_secrets(update.outputs)))
 """
 
 
+@functools.cache
+def extract_commit(commit):
+    """Returns a commit's files. They stay for the whole run, so that Python compiles them once."""
+    removal = contextlib.ExitStack()
+    atexit.register(removal.close)
+    return removal.enter_context(checkout(ROOT, commit))
+
+
 def update_by_baseline(before, *programs):
     """Returns the state after an update by each program. `before` is an `Update`."""
-    with checkout(ROOT, COMMITS[BASELINE]) as root:
-        given = json.dumps([before.outputs, programs])
-        printed = subprocess.check_output(
-            [sys.executable, "-c", _UPDATE], input=given, cwd=root, text=True
-        )
+    given, root = json.dumps([before.outputs, programs]), extract_commit(COMMITS[BASELINE])
+    printed = subprocess.check_output(
+        [sys.executable, "-c", _UPDATE], input=given, cwd=root, text=True
+    )
     return Update(outputs=json.loads(printed))

@@ -4,9 +4,8 @@ import json
 import subprocess
 import sys
 
-from tests.support.paths import ROOT
+from tests.support.baseline import extract_commit
 from tests.unit.components.guards.updates import Update
-from warren.plan.comparison.versions import checkout
 
 FORMS = ("components", "stack file")
 VHOST = {
@@ -116,10 +115,9 @@ def _add_parameter(vhost, name, kind, arguments, remote):
 
 def deploy_by_release(commit, program):
     """Returns the state that an earlier release leaves."""
-    with checkout(ROOT, commit) as root:
-        printed = subprocess.check_output(
-            [sys.executable, "-c", _DEPLOY], input=program, cwd=root, text=True
-        )
+    printed = subprocess.check_output(
+        [sys.executable, "-c", _DEPLOY], input=program, cwd=extract_commit(commit), text=True
+    )
     return Update(outputs=json.loads(printed))
 
 
