@@ -54,8 +54,9 @@ test: venv ## lint, the Python tests, and links and a failover on bare brokers
 	@$(STAGES) $(FIRST_TIER)
 	@echo 'left to `make test-all`, for their time: test-programs test-tools test-brokers-quick test-walk test-journey'
 
+# Of the stages that run side by side the longest comes first, so that no core waits for it at the end.
 test-all: venv ## also whole programs under mocks, Erlang, Spin, alerts, packaging, releases, more bare brokers, a walk on a lab, and a journey with the pulumi on PATH
-	@$(STAGES) $(FIRST_TIER) test-programs test-tools test-brokers-quick test-walk test-journey
+	@$(STAGES) test-brokers-quick $(FIRST_TIER) test-programs test-tools test-walk test-journey
 
 # These need a toolchain, or git's history.
 WITH_TOOLS := tests/erlang tests/monitoring tests/releases tests/unit/installing tests/unit/benchmarks
