@@ -72,13 +72,32 @@ def test_a_redriven_message_of_amqp_1_0_stays_until_the_standby_has_it(pair, mon
     pair.primary.evaluate(_KEEP_GATE_OPEN)
     try:
         pair.cut(pair.standby)
-        assert redrive() == [["refused", "sync.work", 1]]
+        assert redrive() == [["unconfirmed", "sync.work", 1]]
     finally:
         pair.primary.evaluate("holder ! release")
     pair.primary.wait_for_gate("all")
     assert redrive() == [["refused", "sync.work", 1]]
     pair.heal()
     wait_until(lambda: redrive() == [["sent", "sync.work", 1]])
+
+
+def test_a_refused_redrive_keeps_a_dead_letter_that_is_beyond_its_delivery_limit(pair, monkeypatch):
+    pair.synchronize(seconds=BRIEF)
+    pair.primary.declare("sync.dead", delivery_limit=1)
+    dying = {"dead_letter_exchange": "", "dead_letter_routing_key": "sync.dead"}
+    pair.primary.declare("sync.crashing", delivery_limit=2, **dying)
+    assert is_confirmed(pair.primary, "sync.crashing")
+    with pair.primary.channel() as channel:
+        for _ in range(3):
+            method = wait_until(lambda: channel.basic_get("sync.crashing")[0])
+            channel.basic_reject(method.delivery_tag)
+    wait_for_value(lambda: pair.primary.count("sync.dead"), 1)
+    pair.cut(pair.standby)
+    pair.primary.wait_for_gate("all")
+    region = reach_broker(pair.primary, monkeypatch)
+    for _ in range(2):
+        result = call_in_broker(region, "redrive", "run", "/", "sync.dead", None, None)
+        assert result["ending"] == ["refused", "sync.crashing"]
 
 
 def test_the_primary_goes_on_alone_only_after_that_is_recorded_and_comes_back_by_itself(pair):

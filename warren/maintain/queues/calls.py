@@ -115,8 +115,9 @@ def explain_refusal(region: str, code: str, detail: str) -> WarrenError:
             1,
         ),
         "refused": (
-            f"{queue} refuses messages.",
-            f"If it is full, wait for its consumers or raise its limit. Then {again}.",
+            f"{queue} refuses messages: it is full, or it is synchronous and no standby answers. "
+            "A synchronous queue may have them all the same, and then gets them twice.",
+            f"Wait for its consumers or its standby, or raise its limit. Then {again}.",
             1,
         ),
         "unconfirmed": (f"{queue} has not confirmed messages, which may arrive twice.", health, 1),

@@ -6,10 +6,10 @@
 
 -export_type([message/0]).
 
-%% properties: a #'P_basic'{}. tag: of its delivery, if it was taken from its queue. stored: RabbitMQ's `mc`
-%% of a message that was published by another protocol.
+%% properties: a #'P_basic'{}. tag: of its delivery, if it was taken from its queue. original: RabbitMQ's
+%% `mc`, if that is a quorum queue. stored: the `mc` to publish, if the message came by another protocol.
 -type message() :: #{exchange := binary(), key := binary(), properties := tuple(), body := binary(),
-                     redelivered := boolean(), tag => pos_integer(), stored => term()}.
+                     redelivered := boolean(), tag => pos_integer(), original => term(), stored => term()}.
 -type table() :: [{binary(), atom(), term()}].
 
 %% The fields of #'P_basic'{}, and the position of its headers.

@@ -194,26 +194,26 @@ is_reserved(<<"federation: ", _/binary>>) -> true;
 is_reserved(_) -> false.
 
 -spec send(fate(), [message()], run()) -> [{fate(), message()}].
-send({sent, Target}, Messages, #{id := Id} = Run) ->
-    publish_all(Messages, fun(Message) -> warren_queues_message:send_back(Message, Id) end, Target, Run);
+send({sent, Target}, Messages, Run) -> publish_all(Messages, Target, Run);
 send(Fate, Messages, _) -> [{Fate, Message} || Message <- Messages].
 
 %% A dead letter brings its delivery count along, and a queue with a delivery limit drops it if it returns
 %% with more. So such a message does not return: a copy of it goes to the end of its queue.
 -spec renew([message()], run()) -> [{fate(), message()}].
-renew(Staying, #{source := Source, delivery_limit := Limit} = Run) ->
+renew(Staying, #{source := Source, delivery_limit := Limit}) ->
     Spent = [Message || Message <- Staying, Limit =/= none,
                         warren_queues_message:read_delivery_count(Message) >= Limit],
-    publish_all(Spent, fun warren_queues_message:drop_counters/1, element(4, amqqueue:get_name(Source)), Run).
+    Copied = lists:takewhile(fun(Message) -> warren_queues_stored:append_copy(Message, Source) end, Spent),
+    [{{sent, element(4, amqqueue:get_name(Source))}, Message} || Message <- Copied].
 
 %% Returns the messages as they were given, each with the queue's answer.
--spec publish_all([message()], fun((message()) -> message()), binary(), run()) -> [{fate(), message()}].
-publish_all([], _, _, _) -> [];
-publish_all([First | _] = Messages, Change, Target, #{source := Source} = Run) ->
+-spec publish_all([message()], binary(), run()) -> [{fate(), message()}].
+publish_all([], _, _) -> [];
+publish_all([First | _] = Messages, Target, #{source := Source, id := Id} = Run) ->
     %% The two ways take turns, which keeps the order.
     IsStored = is_map_key(stored, First),
     {Alike, Rest} = lists:splitwith(fun(Message) -> is_map_key(stored, Message) =:= IsStored end, Messages),
-    Changed = lists:map(Change, Alike),
+    Changed = [warren_queues_message:send_back(Message, Id) || Message <- Alike],
     Answers = case IsStored of
                   true ->
                       Queue = warren_queues_amqp:find_queue(amqqueue:get_vhost(Source), Target),
@@ -223,7 +223,7 @@ publish_all([First | _] = Messages, Change, Target, #{source := Source} = Run) -
     [{{Answer, Target}, Message} || {Answer, Message} <- lists:zip(Answers, Alike)]
         ++ case lists:member(unconfirmed, Answers) of
                true -> [{{unconfirmed, Target}, Message} || Message <- Rest];
-               false -> publish_all(Rest, Change, Target, Run)
+               false -> publish_all(Rest, Target, Run)
            end.
 
 -spec publish_by_channel([message()], binary(), run()) -> [sent | refused | unconfirmed | missing].

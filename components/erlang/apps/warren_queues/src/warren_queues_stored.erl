@@ -1,9 +1,9 @@
-%% Moves a message of AMQP 1.0 or MQTT in the form in which its queue stores it.
+%% Moves a message in the form in which its queue stores it.
 %%
 %% A channel converts it to AMQP 0-9-1, which has no `subject`, no footer, and no type of an ID.
 -module(warren_queues_stored).
 
--export([attach/3, publish_all/2]).
+-export([attach/3, append_copy/2, publish_all/2]).
 
 -type queue() :: warren_queues_amqp:queue().
 -type message() :: warren_queues_message:message().
@@ -12,8 +12,8 @@
 %% Milliseconds to wait for a confirm.
 -define(CONFIRM_TIMEOUT, 60_000).
 
-%% Adds the key `stored` to those that need it. Messages: all that the consumer has got, in their order, by
-%% which the queue numbers them. Consumer: the queue's leader, and its keys for that consumer.
+%% Adds the keys `original` and `stored`. Messages: all that the consumer has got, in their order, by which
+%% the queue numbers them. Consumer: the queue's leader, and its keys for that consumer.
 -spec attach([message()], queue(), Consumer :: {term(), [term()]}) -> [message()].
 attach([], _, _) -> [];
 attach(Messages, Queue, Consumer) ->
@@ -21,16 +21,21 @@ attach(Messages, Queue, Consumer) ->
         {Leader, [Key]} ?= Consumer,
         {ok, Found} ?= ra:aux_command(Leader, {get_checked_out, Key, lists:seq(0, length(Messages) - 1)}),
         true ?= length(Found) =:= length(Messages),
-        %% A channel would refuse a larger one also where it only goes to the end of its own queue.
-        Largest = persistent_term:get(max_message_size),
         [case Stored of
-             {mc, Protocol, _, _} when Protocol =/= mc_amqpl; byte_size(Body) > Largest ->
-                 Message#{stored => Stored};
-             _ -> Message
-         end || {#{body := Body} = Message, {_, {_, Stored}}} <- lists:zip(Messages, Found)]
+             {mc, mc_amqpl, _, _} -> Message#{original => Stored};
+             _ -> Message#{original => Stored, stored => Stored}
+         end || {Message, {_, {_, Stored}}} <- lists:zip(Messages, Found)]
     else
         _ -> throw({failure, silent, element(4, amqqueue:get_name(Queue))})
     end.
+
+%% Puts a message at the end of the quorum queue that it is from, without its counters, and returns whether
+%% the queue has it. It comes as a dead letter does, which no length, size or missing standby refuses.
+-spec append_copy(message(), queue()) -> boolean().
+append_copy(#{original := Original} = Message, Queue) ->
+    #{stored := Copy} = warren_queues_message:drop_counters(Message#{stored => Original}),
+    Command = rabbit_fifo:make_enqueue(undefined, undefined, mc:prepare(store, Copy)),
+    element(1, ra:process_command(amqqueue:get_pid(Queue), Command, ?CONFIRM_TIMEOUT)) =:= ok.
 
 %% Returns the queue's answer to each. A queue numbers the messages of each process, so each call has its own.
 %% That process is ended with the wait: one that a promotion holds up would deliver its messages later.
@@ -40,6 +45,7 @@ publish_all(Messages, Queue) ->
     Publish = fun() ->
                       {Client, Answers} = lists:foldl(fun(One, Sent) -> publish(One, Queue, Sent) end,
                                                       {rabbit_queue_type:init(), #{}}, Numbered),
+                      _ = erlang:send_after(?CONFIRM_TIMEOUT, self(), give_up),
                       exit({answers, await_answers(length(Numbered), Client, Answers)})
               end,
     {Publisher, Monitor} = spawn_monitor(Publish),
@@ -91,11 +97,13 @@ await_answers(Count, Client, Answers) ->
             case rabbit_queue_type:handle_event(Name, Event, Client) of
                 {ok, Next, Actions} -> await_answers(Count, Next, maps:merge(Answers, read_answers(Actions)));
                 _ -> maps:merge(maps:from_keys(lists:seq(1, Count), missing), Answers)
-            end
-    after ?CONFIRM_TIMEOUT -> Answers
+            end;
+        give_up -> Answers
     end.
 
+%% A queue may have a message that it rejects for another reason than its length.
 -spec read_answers([tuple()]) -> #{pos_integer() => answer()}.
 read_answers(Actions) ->
     maps:merge(#{Number => sent || {settled, _, Numbers} <- Actions, Number <- Numbers},
-               #{Number => refused || {rejected, _, _, Numbers} <- Actions, Number <- Numbers}).
+               #{Number => if Reason =:= maxlen -> refused; true -> unconfirmed end
+                 || {rejected, _, Reason, Numbers} <- Actions, Number <- Numbers}).
