@@ -78,7 +78,7 @@ def describe_kept(
         if _can_be_deleted(queue, entry):
             kept.removable.append(f"queue {names[1]} in vhost {names[0]}")
         is_named_elsewhere = names[:1] in reasons or is_former_copy(names[1])
-        if queue is not None and queue.get("messages") != 0 and not is_named_elsewhere:
+        if queue is not None and _is_in_use(queue) and not is_named_elsewhere:
             kept.notes.append(_describe_queue(queue, kubectl))
     return kept
 
@@ -90,7 +90,11 @@ def _has_waiting_messages(queue: JsonMapping) -> bool:
 def _can_be_deleted(queue: JsonMapping | None, entry: JsonMapping) -> bool:
     if queue is None:
         return True  # it was deleted by hand, and what it needed is still there
-    return entry["reason"] == "in_use" and queue.get("messages") == 0 and not queue.get("consumers")
+    return entry["reason"] == "in_use" and not _is_in_use(queue)
+
+
+def _is_in_use(queue: JsonMapping) -> bool:
+    return queue.get("messages") != 0 or bool(queue.get("consumers"))
 
 
 def _count_messages(queue: JsonMapping) -> str:
@@ -110,8 +114,9 @@ def _describe_queue(queue: JsonMapping, kubectl: str) -> str:
     if kind == "stream" or name.startswith(RESERVED_PREFIXES):
         return f"{head}. When nobody needs them: {command}"
     return (
-        f"{head}. Consume them, then run {suggest_command('warren up')}; users with the role consumer can "
-        f"subscribe to it only if it is declared again. To discard them: {command}"
+        f"{head}. It has {queue.get('consumers') or 0} consumer(s). When it has neither, run "
+        f"{suggest_command('warren up')}. If your consumers may no longer read it, declare it again without "
+        f"bindings. To delete it now: {command}"
     )
 
 

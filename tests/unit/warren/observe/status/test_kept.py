@@ -39,7 +39,12 @@ def test_a_kept_vhost_with_messages_is_a_problem_that_up_does_not_wait_for(estat
 
 
 @pytest.mark.parametrize(
-    ("figures", "count"), [({"messages": 50}, "50 message(s)"), ({}, "an unknown number")]
+    ("figures", "count"),
+    [
+        ({"messages": 50}, "50 message(s)"),
+        ({}, "an unknown number"),
+        ({"messages": 0, "consumers": 2}, "0 message(s). It has 2 consumer(s)"),
+    ],
 )
 def test_a_kept_queue_is_noted(estate: Estate, figures: dict[str, int], count: str) -> None:
     keep(estate, {"queues/a%2Fb/work": {"reason": "dead_letters"}}, figures)
