@@ -50,7 +50,9 @@ def test_a_queue_that_leaves_one_region_is_named():
     topology = Topology(vhosts={"shop": {"queues": {"work": {"regions": ["east"]}}}}, users={})
     document = {"queues": [{"vhost": "shop", "name": "work"}]}
     (text,) = describe_changes(topology, {"east": document, "west": document})
-    assert text.startswith("No longer declares the queue 'work'")
+    assert text.startswith("No longer declares the queue 'work' of the vhost 'shop' in west.")
+    added, _ = describe_changes(topology, {"east": {"vhosts": []}, "west": document})
+    assert added == "Adds the queue 'work' to the vhost 'shop' in east."
 
 
 def test_a_first_deployment_lists_nothing_and_a_large_change_only_its_first_names():
