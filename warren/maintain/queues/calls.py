@@ -121,6 +121,11 @@ def explain_refusal(region: str, code: str, detail: str) -> WarrenError:
             1,
         ),
         "unconfirmed": (f"{queue} has not confirmed messages, which may arrive twice.", health, 1),
+        "uncopied": (
+            f"{queue} does not answer, and may drop dead letters that are beyond its delivery limit.",
+            health,
+            1,
+        ),
         "silent": (f"{queue} does not answer.", health, 1),
         "alarm": (f"{region} has a memory or disk alarm.", health, 1),
         "closed": (

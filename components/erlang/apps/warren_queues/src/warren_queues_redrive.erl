@@ -203,8 +203,8 @@ send(Fate, Messages, _) -> [{Fate, Message} || Message <- Messages].
 renew(Staying, #{source := Source, delivery_limit := Limit}) ->
     Spent = [Message || Message <- Staying, Limit =/= none,
                         warren_queues_message:read_delivery_count(Message) >= Limit],
-    Copied = lists:takewhile(fun(Message) -> warren_queues_stored:append_copy(Message, Source) end, Spent),
-    [{{sent, element(4, amqqueue:get_name(Source))}, Message} || Message <- Copied].
+    _ = [warren_queues_stored:append_copy(Message, Source) || Message <- Spent],
+    [{{sent, element(4, amqqueue:get_name(Source))}, Message} || Message <- Spent].
 
 %% Returns the messages as they were given, each with the queue's answer.
 -spec publish_all([message()], binary(), run()) -> [{fate(), message()}].

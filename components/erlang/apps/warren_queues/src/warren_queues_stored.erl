@@ -11,6 +11,9 @@
 
 %% Milliseconds to wait for a confirm.
 -define(CONFIRM_TIMEOUT, 60_000).
+%% Milliseconds for one member to apply a command, and before all are asked again.
+-define(ATTEMPT, 15_000).
+-define(PAUSE, 200).
 
 %% Adds the keys `original` and `stored`. Messages: all that the consumer has got, in their order, by which
 %% the queue numbers them. Consumer: the queue's leader, and its keys for that consumer.
@@ -29,29 +32,41 @@ attach(Messages, Queue, Consumer) ->
         _ -> throw({failure, silent, element(4, amqqueue:get_name(Queue))})
     end.
 
-%% Puts a message at the end of the quorum queue that it is from, without its counters, and returns whether
-%% the queue has it. It comes as a dead letter does, which no length, size or missing standby refuses.
--spec append_copy(message(), queue()) -> boolean().
+%% Puts a message at the end of the quorum queue that it is from, without its counters. It comes as a dead
+%% letter does, which no length, size or missing standby refuses.
+-spec append_copy(message(), queue()) -> ok.
 append_copy(#{original := Original} = Message, Queue) ->
     #{stored := Copy} = warren_queues_message:drop_counters(Message#{stored => Original}),
     Command = rabbit_fifo:make_enqueue(undefined, undefined, mc:prepare(store, Copy)),
-    element(1, ra:process_command(amqqueue:get_pid(Queue), Command, ?CONFIRM_TIMEOUT)) =:= ok.
+    apply_command(Command, Queue, erlang:monotonic_time(millisecond) + ?CONFIRM_TIMEOUT).
+
+%% The record's leader may have gone since the run began, so each broker is asked until a new one is elected.
+-spec apply_command(term(), queue(), Deadline :: integer()) -> ok.
+apply_command(Command, Queue, Deadline) ->
+    {Member, _} = amqqueue:get_pid(Queue),
+    IsApplied = fun(Node) -> element(1, ra:process_command({Member, Node}, Command, ?ATTEMPT)) =:= ok end,
+    case {lists:any(IsApplied, nodes([this, visible])), erlang:monotonic_time(millisecond) < Deadline} of
+        {true, _} -> ok;
+        {false, true} -> timer:sleep(?PAUSE), apply_command(Command, Queue, Deadline);
+        {false, false} -> throw({failure, uncopied, element(4, amqqueue:get_name(Queue))})
+    end.
 
 %% Returns the queue's answer to each. A queue numbers the messages of each process, so each call has its own.
 %% That process is ended with the wait: one that a promotion holds up would deliver its messages later.
 -spec publish_all([message()], queue()) -> [answer()].
 publish_all(Messages, Queue) ->
     Numbered = lists:enumerate([Stored || #{stored := Stored} <- Messages]),
+    Caller = self(),
     Publish = fun() ->
                       {Client, Answers} = lists:foldl(fun(One, Sent) -> publish(One, Queue, Sent) end,
                                                       {rabbit_queue_type:init(), #{}}, Numbered),
                       _ = erlang:send_after(?CONFIRM_TIMEOUT, self(), give_up),
-                      exit({answers, await_answers(length(Numbered), Client, Answers)})
+                      Caller ! {self(), await_answers(length(Numbered), Client, Answers)}
               end,
     {Publisher, Monitor} = spawn_monitor(Publish),
     {ok, Timer} = timer:kill_after(2 * ?CONFIRM_TIMEOUT, Publisher),
     Answers = receive
-                  {'DOWN', Monitor, _, _, {answers, Given}} -> Given;
+                  {Publisher, Given} -> demonitor(Monitor, [flush]), Given;
                   {'DOWN', Monitor, _, _, _} -> #{}
               end,
     _ = timer:cancel(Timer),
