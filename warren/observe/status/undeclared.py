@@ -113,8 +113,9 @@ def _describe_queue(queue: JsonMapping, kubectl: str) -> str:
     )
     if kind == "stream" or name.startswith(RESERVED_PREFIXES):
         return f"{head}. When nobody needs them: {command}"
+    consumers = f". It has {queue['consumers']} consumer(s)" if queue.get("consumers") else ""
     return (
-        f"{head}. It has {queue.get('consumers') or 0} consumer(s). When it has neither, run "
+        f"{head}{consumers}. When it is empty and unused, run "
         f"{suggest_command('warren up')}. If your consumers may no longer read it, declare it again without "
         f"bindings. To delete it now: {command}"
     )
