@@ -46,17 +46,17 @@ docs: venv ## the documentation as a site, in build/site
 
 PYTEST := $(VENV)/bin/python -m pytest
 
-STAGES := $(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-unit --alone test-programs --alone test-tools --alone test-walk \
-	--alone test-journey
-FIRST_TIER := lint test-unit test-smoke
+# Two stages run side by side, the longest first. Tests of brokers often wait, and test-programs, which
+# runs with `nice`, takes what they leave of the processors.
+STAGES := $(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-tools --alone test-walk --alone test-journey
+FIRST_TIER := test-unit lint test-smoke
 
 test: venv ## lint, the Python tests, and links and a failover on bare brokers
 	@$(STAGES) $(FIRST_TIER)
 	@echo 'left to `make test-all`, for their time: test-programs test-tools test-brokers-quick test-walk test-journey'
 
-# Of the stages that run side by side the longest comes first, so that no core waits for it at the end.
 test-all: venv ## also whole programs under mocks, Erlang, Spin, alerts, packaging, releases, more bare brokers, a walk on a lab, and a journey with the pulumi on PATH
-	@$(STAGES) test-brokers-quick $(FIRST_TIER) test-programs test-tools test-walk test-journey
+	@$(STAGES) test-brokers-quick test-programs $(FIRST_TIER) test-tools test-walk test-journey
 
 # These need a toolchain, or git's history.
 WITH_TOOLS := tests/erlang tests/monitoring tests/releases tests/unit/installing tests/unit/benchmarks
@@ -70,7 +70,7 @@ test-unit: venv ## the Python tests
 	@$(PYTEST) tests $(addprefix --ignore ,tests/lab tests/brokers tests/clouds $(WITH_TOOLS) $(WHOLE_PROGRAMS)) $(IN_PARALLEL)
 
 test-programs: venv ## the clouds, guards, comparisons and workflows, as whole programs under mocks
-	@$(PYTEST) $(WHOLE_PROGRAMS) $(IN_PARALLEL)
+	@nice $(PYTEST) $(WHOLE_PROGRAMS) $(IN_PARALLEL)
 
 test-tools: venv
 	@$(PYTEST) $(WITH_TOOLS) $(IN_PARALLEL)

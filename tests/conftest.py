@@ -9,7 +9,7 @@ import hypothesis
 import pytest
 
 from tests.support.event_loop import ensure_event_loop
-from tests.support.patience import UNIT_PATIENCE
+from tests.support.patience import PATIENCE
 
 UNIT_TESTS = Path(__file__).parent / "unit"
 
@@ -37,7 +37,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         return
     for item in items:
         if item.path.is_relative_to(UNIT_TESTS) and not item.get_closest_marker("soak"):
-            item.add_marker(pytest.mark.timeout(UNIT_PATIENCE, func_only=True))
+            item.add_marker(pytest.mark.timeout(PATIENCE, func_only=True))
 
 
 @pytest.hookimpl(optionalhook=True)

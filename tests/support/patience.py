@@ -3,6 +3,3 @@
 PATIENCE = 600
 """Seconds after which a state that has not come is a fault: many times what any takes, since a busy machine
 is none."""
-
-UNIT_PATIENCE = 120
-"""Seconds after which a test of `tests/unit` hangs, and is ended."""

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.environments import INSTALL_SECONDS, tool_environment
-from tests.support.patience import UNIT_PATIENCE
+from tests.support.patience import PATIENCE
 
 GREETING = "Hello World!"
 _HERE = Path(__file__).parent
@@ -42,9 +42,7 @@ def run_tutorial(client, uri, ca_file, queue, hosts_file=None):
     command = [*build_client_command(client), uri, ca_file, queue]
     if hosts_file:
         command = [*_WITH_HOSTS, hosts_file, *command]
-    done = subprocess.run(
-        command, capture_output=True, text=True, timeout=UNIT_PATIENCE, check=False
-    )
+    done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout.strip()
 

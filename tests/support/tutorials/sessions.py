@@ -8,7 +8,7 @@ from paho.mqtt import client as mqtt
 from paho.mqtt.packettypes import PacketTypes
 from paho.mqtt.properties import Properties
 
-from tests.support.patience import UNIT_PATIENCE
+from tests.support.patience import PATIENCE
 
 VERSIONS = (mqtt.MQTTv311, mqtt.MQTTv5)
 
@@ -22,7 +22,7 @@ def open_session(uri, ca_file, name, version=mqtt.MQTTv5, *, is_clean):
     client = mqtt.Client(
         mqtt.CallbackAPIVersion.VERSION2, name, None if is_v5 else is_clean, protocol=version
     )
-    client.connect_timeout = UNIT_PATIENCE
+    client.connect_timeout = PATIENCE
     client.username_pw_set(unquote(parts.username), unquote(parts.password))
     client.tls_set(str(ca_file))
     client.on_connect = lambda _client, _data, _flags, code, _properties: events.put(code)
@@ -36,8 +36,8 @@ def open_session(uri, ca_file, name, version=mqtt.MQTTv5, *, is_clean):
     client.connect(parts.hostname, parts.port, **options)
     client.loop_start()
     try:
-        assert events.get(timeout=UNIT_PATIENCE) == "Success"
-        yield client, lambda: events.get(timeout=UNIT_PATIENCE)
+        assert events.get(timeout=PATIENCE) == "Success"
+        yield client, lambda: events.get(timeout=PATIENCE)
     finally:
         client.disconnect()
         client.loop_stop()
@@ -56,7 +56,7 @@ def leave_session_with_a_message(uri, ca_file, name, version=mqtt.MQTTv5):
         client.subscribe(name, qos=1)
         assert wait() == "Granted QoS 1"
     with open_session(uri, ca_file, f"to-{name}", version, is_clean=True) as (client, _):
-        client.publish(name, b"while away", qos=1).wait_for_publish(UNIT_PATIENCE)
+        client.publish(name, b"while away", qos=1).wait_for_publish(PATIENCE)
 
 
 def assert_session_resumes(uri, ca_file, name, version=mqtt.MQTTv5):
