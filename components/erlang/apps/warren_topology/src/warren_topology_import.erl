@@ -208,12 +208,5 @@ post_definitions(Client, Document) ->
                                      [warren_topology_log:describe_answer({error, Reason})]);
         {Code, Reason} ->
             warren_topology_log:fail("the broker refused the definitions (HTTP ~b): ~ts~ts",
-                                     [Code, Reason, suggest_remedy(Reason)])
-    end.
-
--spec suggest_remedy(unicode:chardata()) -> string().
-suggest_remedy(Reason) ->
-    case re:run(Reason, "component warren-primary-[a-z-]+ not found", [unicode, {capture, none}]) of
-        match -> " The brokers still run an older plugin of warren: run `warren restart`, and then up again.";
-        nomatch -> ""
+                                     [Code, Reason, warren_topology_log:suggest_remedy(Reason)])
     end.

@@ -1,7 +1,8 @@
 %% The job's log, and its errors.
 -module(warren_topology_log).
 
--export([info/2, note/2, report_failure/1, fail/2, fail_on_answer/2, describe_answer/1, shell_quote/1]).
+-export([info/2, note/2, report_failure/1, fail/2, fail_on_answer/2, describe_answer/1, suggest_remedy/1,
+         shell_quote/1]).
 
 -spec info(string(), [term()]) -> ok.
 info(Format, Arguments) -> io:format(Format ++ "~n", Arguments).
@@ -43,8 +44,8 @@ fail(Format, Arguments) ->
 fail_on_answer(Path, Answer) -> fail("~ts: ~ts", [Path, describe_answer(Answer)]).
 
 -spec describe_answer(term()) -> unicode:chardata().
-describe_answer({Code, Body})
-  when is_integer(Code) -> io_lib:format("unexpected answer ~b: ~ts", [Code, Body]);
+describe_answer({Code, Body}) when is_integer(Code) ->
+    io_lib:format("unexpected answer ~b: ~ts~ts", [Code, Body, suggest_remedy(Body)]);
 describe_answer({error, {failed_connect, [_, {_, _, Reason} | _]}}) -> describe_answer({error, Reason});
 describe_answer({error, {tls_alert, {Alert, _}}}) -> ["TLS failed: ", describe_answer({error, Alert})];
 describe_answer({error, timeout}) -> "the broker did not answer in time";
@@ -54,3 +55,14 @@ describe_answer({error, Reason}) when is_atom(Reason) ->
         Text -> Text
     end;
 describe_answer(Other) -> io_lib:format("unexpected answer ~0tP", [Other, 12]).
+
+%% Returns what to append to a refusal of the management API; "" if no remedy is known.
+-spec suggest_remedy(binary()) -> string().
+suggest_remedy(Refusal) ->
+    Remedies = [{"component warren-primary-[a-z-]+ not found",
+                 " The brokers still run an older plugin of warren: run `warren restart`, and then up"
+                 " again."},
+                {"Exceeded HTTP request body size limit",
+                 " All bindings go in one request. Declare fewer, or raise management.http.max_body_size"
+                 " (10000000 bytes by default) in the brokers' configuration.additional."}],
+    lists:append([Remedy || {Pattern, Remedy} <- Remedies, re:run(Refusal, Pattern) =/= nomatch]).

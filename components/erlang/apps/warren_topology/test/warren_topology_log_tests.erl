@@ -16,6 +16,10 @@ a_failed_request_is_described_in_words_test_() ->
                            {<<"TLS failed: unknown ca">>, Failed({tls_alert, {unknown_ca, "x"}})},
                            {<<"socket closed remotely">>, socket_closed_remotely}]].
 
+a_request_beyond_the_brokers_limit_names_the_key_test() ->
+    Text = warren_topology_log:describe_answer({400, <<"Exceeded HTTP request body size limit">>}),
+    ?assertNotEqual(nomatch, string:find(Text, "management.http.max_body_size")).
+
 the_summary_has_the_notes_until_a_failure_replaces_them_test() ->
     true = os:putenv("WARDEN_FAILURE_FILE", "summary"),
     try
