@@ -2,16 +2,22 @@
 
 import contextlib
 import json
+from dataclasses import replace
 
 import pika
 import pytest
 
 from tests.brokers.changes.deployment import configure_job, run_job
+from tests.brokers.changes.stacks import Stack
 from tests.brokers.cluster import Cluster
 from tests.brokers.links.certificates import Authority
+from tests.brokers.links.linked import CONTEXT
 from tests.brokers.preloading import add_preload
+from warren.components.link_definitions import build_link_definitions
+from warren.components.link_definitions.stack import build_link_context
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.topology import LinkDefinitions, build_definitions
+from warren.components.topology.passwords import hash_password
 from warren.components.topology.users import add_builtin_users
 
 RIGHTS = {"read": "^prices$", "write": "^amq[.]default$"}
@@ -97,6 +103,33 @@ def test_a_queue_or_an_exchange_that_a_permission_has_to_list_closes_no_connecti
         channel = writer.channel()
         channel.confirm_delivery()
         channel.basic_publish("more", "", b"")
+
+
+def test_a_further_link_from_a_region_closes_no_connection(cluster):
+    def apply_stack(stack):
+        settings = stack.build_settings()
+        links = build_link_definitions(
+            "asia", settings.links, build_link_context(CONTEXT, settings)
+        )
+        users = add_builtin_users(settings.topology.users)
+        document = build_definitions(
+            settings.topology, users, {name: name for name in users}, links
+        )
+        (link,) = (user for user in document["users"] if user["name"].startswith("link:"))
+        # In place of its certificate.
+        link["password_hash"] = hash_password(link["name"], link["name"])
+        run_job(cluster, document)
+        return link["name"]
+
+    unlinked = dict.fromkeys(("orders_from", "audit_from", "queues_from", "billing_name"))
+    first = Stack(standby=False, queues_to_primary=False, auditor="consumer", **unlinked)
+    link_user = apply_stack(first)
+    before = cluster.get("permissions", "/", link_user)
+    with connect(cluster, link_user, "/") as link, connect(cluster, "auditor", "/") as auditor:
+        apply_stack(replace(first, billing_name="billing", queues_to_primary=True))
+        assert cluster.get("permissions", "/", link_user) != before
+        assert link.channel().is_open
+        assert auditor.channel().is_open
 
 
 def test_only_an_administrator_changes_permissions_by_the_jobs_path(cluster):
