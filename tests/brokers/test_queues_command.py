@@ -6,24 +6,21 @@ import secrets
 import uuid
 from decimal import Decimal
 
-import pika
 import pytest
-from typer.testing import CliRunner
 
 from tests.brokers.cluster import make_bodies
 from tests.brokers.commands import reach_broker
 from tests.brokers.oracle.amqp10 import consume_amqp10, publish_amqp10
 from tests.brokers.oracle.messages import Message
 from tests.brokers.regions import CONVERTING, run_regions
+from tests.brokers.shop import QUORUM, Shop, read_kept
 from tests.brokers.waiting import wait_for_value, wait_until
 from warren.cli import queues as command
-from warren.cli.app import app
 from warren.clients.rabbitmq import ManagementError
 from warren.errors import WarrenError
 from warren.maintain.queues import calls
 from warren.maintain.queues.ui import serve_ui
 
-QUORUM = {"x-queue-type": "quorum"}
 KINDS = {
     "quorum": QUORUM | {"x-delivery-limit": -1},
     "limited": QUORUM | {"x-delivery-limit": 0},
@@ -49,64 +46,6 @@ def region(east, monkeypatch):
     return found
 
 
-class Shop:
-    """A vhost with the queue `dead`, which gets the dead letters that have a key `order.*`."""
-
-    def __init__(self, cluster, vhost, channel):
-        self.cluster, self.vhost, self.channel = cluster, vhost, channel
-        channel.confirm_delivery()
-        for name in ("orders", "dlx"):
-            channel.exchange_declare(name, "topic", durable=True)
-
-    def declare(self, name, arguments=QUORUM, exchange="", key="order.*"):
-        self.channel.queue_declare(name, durable=True, arguments=arguments)
-        if exchange:
-            self.channel.queue_bind(name, exchange, key)
-
-    def declare_worker(self, name, key="order.*", **more):
-        arguments = {"x-" + word.replace("_", "-"): value for word, value in more.items()}
-        self.declare(name, QUORUM | {"x-dead-letter-exchange": "dlx"} | arguments, "orders", key)
-
-    def publish(self, exchange, key, bodies, **properties):
-        for body in bodies:
-            self.channel.basic_publish(exchange, key, body, pika.BasicProperties(**properties))
-
-    def count(self, name):
-        return self.channel.queue_declare(name, passive=True).method.message_count
-
-    def take(self, name, count, *, rejects=False):
-        """Waits until exactly so many are ready, and removes them."""
-        wait_for_value(lambda: self.count(name), count)
-        taken = []
-        if count:
-            for delivery in self.channel.consume(name):
-                taken.append(delivery)
-                if len(taken) == count:
-                    break
-            self.channel.cancel()
-            settle = self.channel.basic_nack if rejects else self.channel.basic_ack
-            settle(taken[-1][0].delivery_tag, True, *[False] * rejects)
-        return taken
-
-    def take_bodies(self, name, count):
-        return [body for _, _, body in self.take(name, count)]
-
-    def kill(self, queue, bodies, key="order.new", **properties):
-        """Has a consumer reject new messages into `dead`."""
-        before = self.count("dead")
-        self.publish("orders", key, bodies, **properties)
-        self.take(queue, len(bodies), rejects=True)
-        wait_for_value(lambda: self.count("dead"), before + len(bodies))
-
-    def run(self, *arguments):
-        return CliRunner().invoke(app, ["queues", *arguments, "--vhost", self.vhost])
-
-    def run_json(self, *arguments):
-        done = self.run(*arguments, "--json")
-        assert done.stdout, done.exception
-        return json.loads(done.stdout)
-
-
 @pytest.fixture
 def shop(request, east, region):
     kind = request.getfixturevalue("kind") if "kind" in request.fixturenames else "quorum"
@@ -118,10 +57,6 @@ def shop(request, east, region):
         found.declare_worker("work")
         yield found
     east.request("DELETE", "vhosts", vhost)
-
-
-def read_kept(result):
-    return {(kept["reason"], kept["queue"]): kept["messages"] for kept in result["kept"]}
 
 
 @every_kind
@@ -297,14 +232,8 @@ def test_a_message_beyond_a_lowered_size_limit_stays_and_doubles_no_other(shop, 
 def test_a_message_beyond_the_delivery_limit_of_its_dead_letter_queue_is_not_dropped(shop):
     shop.channel.queue_delete("dead")
     shop.declare("dead", QUORUM | {"x-delivery-limit": 2}, "dlx")
-    shop.declare_worker("crashing", "*.crash", delivery_limit=3)
     shop.channel.queue_delete("work")
-    shop.publish("orders", "order.crash", [b"poison"])
-    for _ in range(4):
-        method = wait_until(lambda: shop.channel.basic_get("crashing")[0])
-        shop.channel.basic_reject(method.delivery_tag)
-    wait_for_value(lambda: shop.count("dead"), 1)
-    shop.channel.queue_delete("crashing")
+    shop.kill_by_crashes()
     assert shop.run_json("show", "dead")["messages"][0]["headers"]["x-delivery-count"] == 4
     for _ in range(4):
         assert read_kept(shop.run_json("redrive", "dead")) == {("missing", "crashing"): 1}

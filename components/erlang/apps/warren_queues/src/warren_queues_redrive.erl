@@ -134,11 +134,16 @@ move_batch(Count, #{consumer := Consumer, source := Source} = Run) ->
     Groups = maps:groups_from_list(fun({Fate, _}) -> Fate end, fun({_, Message}) -> Message end,
                                    lists:zip(Decisions, Messages)),
     Outcomes = [Outcome || Decided := Group <- Groups, Outcome <- settle(send(Decided, Group, Run), Run)],
-    _ = settle(renew([Message || {{Code, _}, Message} <- Outcomes, Code =/= sent], Run), Run),
+    Uncopied = try settle(renew([Message || {{Code, _}, Message} <- Outcomes, Code =/= sent], Run), Run) of
+                   _ -> []
+               catch
+                   throw:{failure, uncopied, Name} -> [[uncopied, Name]]
+               end,
     Fates = [Fate || {Fate, _} <- Outcomes],
     Largest = lists:max([1 | [byte_size(Body) || #{body := Body} <- Messages]]),
     Next = lists:foldl(fun record/2, Run#{batch := max(1, min(?MESSAGES, ?BYTES div Largest))}, Fates),
-    case [[Code, Target] || {Code, Target} <- Fates, lists:member(Code, [full, refused, unconfirmed])] of
+    Unsent = [[Code, Target] || {Code, Target} <- Fates, lists:member(Code, [full, refused, unconfirmed])],
+    case Uncopied ++ Unsent of
         [Failure | _] -> {Failure, Next};
         [] when Messages =:= [] -> {[taken, element(4, amqqueue:get_name(Source))], Next};
         [] -> {continue, Next}
