@@ -278,4 +278,8 @@ def test_a_drain_goes_on_in_the_next_primary(stack):
     stack.send("old", "producer", EXCHANGE, ["parked.after"])
     assert stack.take("east", "consumer", PARKED, 1)[0][2] == b"parked.after"
     stack.migrate("stop")
-    poll_until(lambda: "warren.migration.in" not in json.dumps(stack.old.get("/api/connections")))
+
+    def list_connections():
+        return json.dumps(stack.old.get("/api/connections"))
+
+    poll_until(lambda: "warren.migration.in" not in list_connections(), list_connections)

@@ -130,14 +130,16 @@ def connection_name(connection: JsonMapping) -> str:
     return str((connection.get("client_properties") or {}).get("connection_name"))
 
 
-def close_orphaned_connections(old: Management) -> None:
-    """Closes the connections that federation left in the old cluster, once it is off in all regions.
+def close_orphaned_connections(old: Management, directions: Iterable[Direction]) -> None:
+    """Closes what federation and these directions' shovels left in the old cluster. All must be off.
 
-    RabbitMQ restarts links as it stops them, and one that is stopped while it starts leaves its connection
-    open, with any messages that it has fetched.
+    A link or shovel that is stopped while it starts leaves its connection open, a link's with any messages
+    that it has fetched. RabbitMQ restarts links as it stops them, and shovels when their region closes.
     """
+    marks = [f"Shovel {MIGRATION_UPSTREAM}.{direction}." for direction in directions]
+    marks.append(f"(upstream: {MIGRATION_UPSTREAM},")
     for item in old.get("/api/connections") or ():
-        if f"(upstream: {MIGRATION_UPSTREAM}," in connection_name(item):
+        if any(mark in connection_name(item) for mark in marks):
             old.delete(api_path("connections", item["name"]))
 
 

@@ -98,7 +98,7 @@ def plan_move_back(clusters: MigrationClusters, state: MigrationState, progress:
         links.remove_shovels_and_exchanges(clusters, "in")
         missing = [(queue.vhost, queue.name) for queue in queues if queue.link != "shovel back"]
         links.add_shovels_and_exchanges(clusters, "back", missing)
-        _close_orphans(clusters)
+        _close_orphans(clusters, "in")
         _wait_for_links(clusters, progress)
 
     return Step(
@@ -188,16 +188,16 @@ def _remove_links(clusters: MigrationClusters) -> None:
 
 def _clean_up_old_cluster(clusters: MigrationClusters) -> None:
     """Removes what the links left in the old cluster."""
-    _close_orphans(clusters)
+    _close_orphans(clusters, "in", "back")
     with clusters.old.management() as management:
         links.remove_exchanges(management, "back")
 
 
-def _close_orphans(clusters: MigrationClusters) -> None:
+def _close_orphans(clusters: MigrationClusters, *directions: links.Direction) -> None:
     for _ in range(3):  # management lists a connection up to five seconds late
         time.sleep(POLL_SECONDS)
         with clusters.old.management() as management:
-            links.close_orphaned_connections(management)
+            links.close_orphaned_connections(management, directions)
 
 
 def _record_finished(clusters: MigrationClusters, *, finished: bool) -> None:

@@ -21,7 +21,11 @@ OURS = {"vhost": "/", "name": "warren.migration"}
 SETS = "/api/parameters/federation-upstream-set"
 CLIENT = {"vhost": "/", "user": "till", "peer_host": "192.0.2.1"}
 DELAYING = {"vhost": "/", "name": "later", "type": "x-delayed-message"}
-LINK = {**CLIENT, "client_properties": {"connection_name": "Shovel warren.migration.in.1"}}
+LINK = {
+    **CLIENT,
+    "name": "in",
+    "client_properties": {"connection_name": "Shovel warren.migration.in.1"},
+}
 
 
 def queue(name="work", **more):
@@ -179,7 +183,27 @@ def test_an_empty_and_unused_cluster_is_disconnected(make_migration, brokers):
     steps.plan_finish(
         make_migration(), fetch_migration_state(make_migration()), quiet_seconds=0, progress=print
     ).action()
-    assert list_deleted_paths(brokers) == [f"{SETS}/%2F/warren.migration"]
+    assert set(list_deleted_paths(brokers)) == {
+        f"{SETS}/%2F/warren.migration",
+        "/api/connections/in",
+    }
+
+
+def test_going_back_closes_what_a_drain_has_left_but_not_its_own_shovels(
+    make_migration, brokers, monkeypatch
+):
+    monkeypatch.setattr(steps, "START_SECONDS", 0)
+    back = LINK | {
+        "name": "back",
+        "client_properties": {"connection_name": "Shovel warren.migration.back.1"},
+    }
+    old = {
+        "connections": [LINK, back, CLIENT],
+        "whoami": {"tags": ["administrator", "impersonator"]},
+    }
+    clusters = make_migration(old | {"queues": []})
+    steps.plan_move_back(clusters, fetch_migration_state(clusters), print).action()
+    assert set(list_deleted_paths(brokers[:1])) == {"/api/connections/in"}
 
 
 def test_stop_succeeds_while_the_old_cluster_does_not_answer(make_migration, brokers, monkeypatch):
