@@ -85,6 +85,7 @@ def explain_refusal(region: str, code: str, detail: str) -> WarrenError:
     """Returns the error for a code of `warren_queues`. The detail is a queue, or RabbitMQ's text."""
     queue, again = f"Queue '{detail}' in {region}", "run the command again"
     health = f"Check `{suggest_command('warren health')}`, and {again}."
+    doubles = "A redrive's last messages may arrive twice."
     message, remedy, exit_code = {
         "missing": (
             f"{queue} does not exist.",
@@ -123,10 +124,10 @@ def explain_refusal(region: str, code: str, detail: str) -> WarrenError:
         "unconfirmed": (f"{queue} has not confirmed messages, which may arrive twice.", health, 1),
         "uncopied": (
             f"{queue} does not answer, and may drop dead letters that are beyond its delivery limit.",
-            health,
+            f"{health} {doubles}",
             1,
         ),
-        "silent": (f"{queue} does not answer.", health, 1),
+        "silent": (f"{queue} does not answer.", f"{health} {doubles}", 1),
         "alarm": (f"{region} has a memory or disk alarm.", health, 1),
         "closed": (
             f"{region} is closed to applications, so no message is moved there.",
@@ -135,7 +136,7 @@ def explain_refusal(region: str, code: str, detail: str) -> WarrenError:
         ),
         "channel": (
             f"RabbitMQ in {region} refused: {detail}.",
-            f"Fix this, and {again}. A redrive's last messages may arrive twice.",
+            f"Fix this, and {again}. {doubles}",
             1,
         ),
         "stopped": (f"{region} heard nothing from this command.", f"To go on, {again}.", 1),

@@ -41,6 +41,8 @@ append_copy(#{original := Original} = Message, Queue) ->
     apply_command(Command, Queue, erlang:monotonic_time(millisecond) + ?CONFIRM_TIMEOUT).
 
 %% The record's leader may have gone since the run began, so each broker is asked until a new one is elected.
+%% An attempt that timed out may still be applied, which doubles the dead letter. Waiting for it instead
+%% would lose the dead letter to a leader that hangs.
 -spec apply_command(term(), queue(), Deadline :: integer()) -> ok.
 apply_command(Command, Queue, Deadline) ->
     {Member, _} = amqqueue:get_pid(Queue),

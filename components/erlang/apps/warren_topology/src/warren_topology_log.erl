@@ -64,5 +64,6 @@ suggest_remedy(Refusal) ->
                  " again."},
                 {"Exceeded HTTP request body size limit",
                  " All bindings go in one request. Declare fewer, or raise management.http.max_body_size"
-                 " (10000000 bytes by default) in the brokers' configuration.additional."}],
+                 " (10000000 bytes by default) in the brokers' configuration.additional. With"
+                 " update_strategy: OnDelete, then run up, `warren restart`, and up again."}],
     lists:append([Remedy || {Pattern, Remedy} <- Remedies, re:run(Refusal, Pattern) =/= nomatch]).
